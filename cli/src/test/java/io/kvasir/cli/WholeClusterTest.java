@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.KvasirProcess.Ran;
 import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LoopbackPorts;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -72,7 +72,7 @@ class ArchitectureTest {
         CLIENT(ROUTING, PROTO, MODEL),
         CLI(NODE, CONTROL, ROUTER, CLIENT, ROUTING, RUNTIME, REPLICATION, PROTO, MODEL),
         CHAOS(CLI, NODE, TESTKIT, CLIENT, ROUTING, RUNTIME, REPLICATION, PROTO, MODEL),
-        BENCH(CLI, CLIENT, PROTO, MODEL);
+        BENCH(CLI, CLIENT, RUNTIME, PROTO, MODEL);
 
         @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
         private final List<Module> uses;

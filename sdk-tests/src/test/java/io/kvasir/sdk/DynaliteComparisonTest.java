@@ -3,10 +3,10 @@ package io.kvasir.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.local.LoopbackPorts;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
+import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
 import io.kvasir.testkit.reference.Answer;

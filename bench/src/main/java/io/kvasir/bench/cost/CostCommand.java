@@ -2,8 +2,8 @@ package io.kvasir.bench.cost;
 
 import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.local.FolderContent;
-import io.kvasir.cli.local.LoopbackPorts;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.kvasir.bench.servers;
 
-import io.kvasir.cli.local.LoopbackPorts;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 
 /// Where servers are started.

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvasir.cli.local.LocalCluster;
 import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.LoopbackPorts;
 import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.kvasir.cli.dev;
 
 import io.kvasir.cli.local.LocalCluster;
 import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.LoopbackPorts;
 import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.cli.server.LibraryLogs;
@@ -10,6 +9,7 @@ import io.kvasir.cli.server.UntilStopped;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package io.kvasir.cli.dev;
 
 import io.kvasir.cli.local.LocalCluster;
 import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.LoopbackPorts;
 import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.cli.server.Server;
+import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.net.URI;

@@ -2,6 +2,7 @@ package io.kvasir.cli.local;
 
 import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -2,6 +2,7 @@ package io.kvasir.cli.local;
 
 import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.kvasir.cli.local;
 
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

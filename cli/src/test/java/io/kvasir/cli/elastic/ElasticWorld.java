@@ -3,7 +3,6 @@ package io.kvasir.cli.elastic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.local.LoopbackPorts;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.control.app.ControlPlane;
 import io.kvasir.control.app.ControlPlaneConfig;
@@ -32,6 +31,7 @@ import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.router.app.Router;
 import io.kvasir.router.app.RouterConfig;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.local.LocalCluster;
 import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.LoopbackPorts;
 import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.cli.server.Server;
 import io.kvasir.client.KvasirClient;
@@ -20,6 +19,7 @@ import io.kvasir.model.partition.PartitionMap;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.PartitionStatus;
+import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -32,13 +32,10 @@ import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.replication.ReplicaStatus;
+import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -65,6 +63,10 @@ final class TestNodes implements AutoCloseable {
 
     private final Path folder;
     private final Duration electionMin;
+
+    /// Of nodes that start again on them: no outgoing connection takes one meanwhile.
+    private final LoopbackPorts ports = new LoopbackPorts(new SplittableRandom());
+
     private final ConcurrentSkipListMap<String, StorageNode> running =
             new ConcurrentSkipListMap<>();
     private final TreeMap<String, Node> known = new TreeMap<>();
@@ -95,17 +97,13 @@ final class TestNodes implements AutoCloseable {
     void start(String name, StorageNode.Hooks hooks) {
         crashed.remove(name);
         Node before = known.get(name);
-        if (before != null) {
-            awaitFree(before.raftAddress());
-            awaitFree(before.storageAddress());
-        }
         NodeConfig config =
                 new NodeConfig(
                         new NodeId(name),
                         "127.0.0.1",
                         "127.0.0.1",
-                        0,
-                        0,
+                        before == null ? ports.next() : port(before.storageAddress()),
+                        before == null ? ports.next() : port(before.raftAddress()),
                         0,
                         folder.resolve(name),
                         "",
@@ -139,19 +137,8 @@ final class TestNodes implements AutoCloseable {
         }
     }
 
-    /// While a node is down the system may give its ports to connections, also to those of others
-    /// that try to reach it.
-    private static void awaitFree(String address) {
-        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-        await().atMost(PATIENCE)
-                .ignoreExceptionsInstanceOf(BindException.class)
-                .until(() -> {
-                    try (ServerSocket socket = new ServerSocket()) {
-                        socket.setReuseAddress(true);
-                        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-                        return true;
-                    }
-                });
+    private static int port(String address) {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
     /// What goes wrong in it from now on is of no account.

@@ -1,4 +1,4 @@
-package io.kvasir.cli.local;
+package io.kvasir.runtime.port;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,11 +23,12 @@ public final class LoopbackPorts {
         this.dice = dice;
     }
 
-    /// One that nothing listens on and that was not given before.
+    /// One that nothing listens on and that was given to nobody before, neither here nor by another
+    /// process that runs.
     public int next() {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
             int port = dice.nextInt(PORT_MIN, PORT_MAX);
-            if (given.add(port) && isFree(port)) {
+            if (given.add(port) && isFree(port) && PortClaims.take(port)) {
                 return port;
             }
         }
@@ -35,7 +36,7 @@ public final class LoopbackPorts {
     }
 
     /// Has a port that somebody chose given to nobody.
-    void keep(int port) {
+    public void keep(int port) {
         given.add(port);
     }
 

@@ -1,0 +1,5 @@
+/// Free ports on loopback, for clusters that run on one machine.
+@NullMarked
+package io.kvasir.runtime.port;
+
+import org.jspecify.annotations.NullMarked;
