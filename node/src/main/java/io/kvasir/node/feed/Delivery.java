@@ -3,6 +3,7 @@ package io.kvasir.node.feed;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.feed.IndexPartitions.Answer;
@@ -12,10 +13,10 @@ import io.kvasir.node.partition.IndexEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -58,6 +59,14 @@ final class Delivery {
     /// What is on its way to one partition.
     private record Way(Partition partition, Deque<Piece> pieces) {}
 
+    /// A partition with one range. The map may be renewed between two entries: what the same
+    /// partition holds by the later one must not count as part of the earlier range.
+    private record Holder(PartitionId partition, Epoch epoch) {
+        static Holder of(Partition partition) {
+            return new Holder(partition.id(), partition.epoch());
+        }
+    }
+
     private static final class Piece {
         private final List<IndexEntry> puts = new ArrayList<>();
         private final List<Bytes> deletes = new ArrayList<>();
@@ -71,7 +80,7 @@ final class Delivery {
     }
 
     CompletableFuture<List<Arrival>> put(List<IndexEntry> entries) {
-        SequencedMap<PartitionId, Way> ways = new TreeMap<>();
+        SequencedMap<Holder, Way> ways = new LinkedHashMap<>();
         for (IndexEntry entry : entries) {
             long bytes = (long) entry.key().length() + entry.attributes().length();
             Optional<Piece> piece = piece(ways, entry.key(), bytes);
@@ -84,7 +93,7 @@ final class Delivery {
     }
 
     CompletableFuture<List<Arrival>> delete(List<Bytes> entries) {
-        SequencedMap<PartitionId, Way> ways = new TreeMap<>();
+        SequencedMap<Holder, Way> ways = new LinkedHashMap<>();
         for (Bytes entry : entries) {
             Optional<Piece> piece = piece(ways, entry, entry.length());
             if (piece.isEmpty()) {
@@ -95,13 +104,14 @@ final class Delivery {
         return send(ways);
     }
 
-    private Optional<Piece> piece(SequencedMap<PartitionId, Way> ways, Bytes key, long bytes) {
+    private Optional<Piece> piece(SequencedMap<Holder, Way> ways, Bytes key, long bytes) {
         return partitions
                 .at(key)
                 .map(partition -> {
                     Way way =
                             ways.computeIfAbsent(
-                                    partition.id(), _ -> new Way(partition, new ArrayDeque<>()));
+                                    Holder.of(partition),
+                                    _ -> new Way(partition, new ArrayDeque<>()));
                     if (way.pieces.isEmpty() || !way.pieces.getLast().hasRoomFor(bytes)) {
                         way.pieces.addLast(new Piece());
                     }
@@ -111,7 +121,7 @@ final class Delivery {
                 });
     }
 
-    private CompletableFuture<List<Arrival>> send(SequencedMap<PartitionId, Way> ways) {
+    private CompletableFuture<List<Arrival>> send(SequencedMap<Holder, Way> ways) {
         CompletableFuture<List<Arrival>> all = CompletableFuture.completedFuture(List.of());
         long start = nanoTime.getAsLong();
         for (Way way : ways.values()) {
