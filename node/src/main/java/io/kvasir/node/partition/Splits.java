@@ -143,6 +143,7 @@ public final class Splits {
             }
         }
         mutations.add(new Mutation.Delete(ExpirySweep.KEY));
+        mutations.add(new Mutation.Delete(IndexFeeds.OPENED));
         // Of steps that the parent took behind the split too. The child takes no old ones: they
         // name the parent.
         mutations.add(Companion.deletion(Space.FEED.all()));

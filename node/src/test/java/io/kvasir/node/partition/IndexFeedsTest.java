@@ -165,7 +165,9 @@ class IndexFeedsTest {
                         replica.state, Epoch.FIRST, A, new PartitionId(7), CompanionTest.PEERS));
         MemoryReplica early = replica.child(replica.state.pendingSplits().getFirst());
         step(KeyRange.ALL, 20, 1);
+        replica.log(IndexFeeds.open(replica.state, replica.state.epoch()));
         MemoryReplica late = replica.child(replica.reloaded().pendingSplits().getFirst());
+        assertThat(late.keys(Space.META)).isEqualTo(early.keys(Space.META));
         assertThat(late.state.tables()).isEqualTo(early.state.tables());
         assertThat(late.keys(Space.FEED)).isEqualTo(early.keys(Space.FEED)).isEmpty();
         assertThat(late.state.tables().rules(INDEX.keyspace()).orElseThrow().sessions().open())
