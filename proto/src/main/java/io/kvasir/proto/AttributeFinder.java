@@ -16,13 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds one attribute in the bytes of an item without making values of the others.
 public final class AttributeFinder {
-    /// Of an item's entries, and of the name in each.
-    private static final int NAME_TAG = 1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-
-    private static final int VALUE_TAG = 2 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-    private static final int VARINT_BITS = 7;
-    private static final int VARINT_MASK = 0x7F;
-
     private AttributeFinder() {}
 
     /// The number that an item has under a name.
@@ -55,7 +48,7 @@ public final class AttributeFinder {
     /// @throws InvalidArgumentException where the bytes are no item
     public static @Nullable Bytes value(Bytes item, Bytes name) {
         byte[] bytes = item.array();
-        Fields fields = new Fields(bytes);
+        ItemFields fields = new ItemFields(bytes);
         int found = -1;
         int end = 0;
         while (fields.next(bytes.length)) {
@@ -64,7 +57,7 @@ public final class AttributeFinder {
             int value = -1;
             int valueEnd = 0;
             while (fields.next(entry)) {
-                if (fields.tag == NAME_TAG) {
+                if (fields.isName()) {
                     isNamed = fields.is(name.array());
                 } else {
                     value = fields.at;
@@ -94,48 +87,6 @@ public final class AttributeFinder {
             return value == null ? null : Bytes.ofOwned(value.toByteArray());
         } catch (IOException e) {
             throw notAnItem(e);
-        }
-    }
-
-    /// Goes through fields that are strings or messages, one after the other.
-    private static final class Fields {
-        private final byte[] bytes;
-        private int tag;
-        private int at;
-        private int end;
-        private boolean isOdd;
-
-        Fields(byte[] bytes) {
-            this.bytes = bytes;
-        }
-
-        /// Comes to the next field before `limit`, where there is one.
-        boolean next(int limit) {
-            if (at >= limit || isOdd) {
-                return false;
-            }
-            tag = varint(limit);
-            int length = varint(limit);
-            end = at + length;
-            isOdd |= (tag != NAME_TAG && tag != VALUE_TAG) || length < 0 || length > limit - at;
-            return !isOdd;
-        }
-
-        private int varint(int limit) {
-            int value = 0;
-            for (int shift = 0; shift < Integer.SIZE && at < limit; shift += VARINT_BITS) {
-                byte next = bytes[at++];
-                value |= (next & VARINT_MASK) << shift;
-                if (next >= 0) {
-                    return value;
-                }
-            }
-            isOdd = true;
-            return 0;
-        }
-
-        boolean is(byte[] text) {
-            return Arrays.equals(bytes, at, end, text, 0, text.length);
         }
     }
 

@@ -59,11 +59,7 @@ public final class FeedRound {
         Optional<IndexEntry> entry =
                 stored == null
                         ? Optional.empty()
-                        : IndexEntry.of(
-                                rules,
-                                index,
-                                globalKey,
-                                new IndexEntry.Stored(StoredItem.decode(key, stored)));
+                        : IndexEntry.of(rules, index, globalKey, StoredItem.decode(key, stored));
         bytes += entry.map(IndexEntry::bytes).orElse(0L);
         present.put(globalKey, entry);
     }

@@ -24,13 +24,13 @@ final class IndexCosts {
             Bytes itemKey,
             @Nullable StoredItem before,
             @Nullable StoredItem after) {
-        IndexEntry.@Nullable Stored was = before == null ? null : new IndexEntry.Stored(before);
-        IndexEntry.@Nullable Stored is = after == null ? null : new IndexEntry.Stored(after);
         List<IndexUnits> costs = new ArrayList<>();
         for (Index index : rules.indexes()) {
             if (index.state() != Index.State.DELETING) {
                 double units =
-                        units(entry(rules, index, itemKey, was), entry(rules, index, itemKey, is));
+                        units(
+                                entry(rules, index, itemKey, before),
+                                entry(rules, index, itemKey, after));
                 if (units > 0) {
                     costs.add(new IndexUnits(index.name(), index.scope(), units));
                 }
@@ -40,7 +40,7 @@ final class IndexCosts {
     }
 
     private static Optional<IndexEntry> entry(
-            TableRules rules, Index index, Bytes itemKey, IndexEntry.@Nullable Stored item) {
+            TableRules rules, Index index, Bytes itemKey, @Nullable StoredItem item) {
         return item == null ? Optional.empty() : IndexEntry.of(rules, index, itemKey, item);
     }
 

@@ -1,6 +1,5 @@
 package io.kvasir.node.partition;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -10,13 +9,16 @@ import io.kvasir.model.table.Index;
 import io.kvasir.model.table.IndexKeys;
 import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.LocalIndexKeys;
-import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.AttributeFinder;
+import io.kvasir.proto.ItemComparison;
 import io.kvasir.proto.StoredForm;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// What an index has of one item.
 ///
@@ -27,13 +29,13 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
     /// @param rules of the item's table
     /// @param itemKey its global key
     /// @return empty where the index has nothing of it
-    static Optional<IndexEntry> of(TableRules rules, Index index, Bytes itemKey, Stored item) {
-        return key(index, itemKey, item.parsed())
+    static Optional<IndexEntry> of(TableRules rules, Index index, Bytes itemKey, StoredItem item) {
+        return key(index, itemKey, item)
                 .map(key -> {
                     if (index.projection().kind() == IndexProjection.Kind.ALL) {
-                        return new IndexEntry(key, item.attributes, item.sizeBytes);
+                        return new IndexEntry(key, item.attributes(), item.sizeBytes());
                     }
-                    Item projected = projected(rules, index, item.parsed());
+                    Item projected = projected(rules, index, item);
                     return new IndexEntry(
                             key,
                             Bytes.ofOwned(StoredForm.of(projected).toByteArray()),
@@ -41,21 +43,32 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
                 });
     }
 
-    private static Optional<Bytes> key(Index index, Bytes itemKey, Item item) {
+    /// Where an index has an item.
+    static Optional<Bytes> key(Index index, Bytes itemKey, StoredItem item) {
+        Function<String, @Nullable AttributeValue> attributes =
+                name -> AttributeFinder.find(item.attributes(), name);
         return index.isGlobal()
-                ? IndexKeys.entry(index, item::get, itemKey)
+                ? IndexKeys.entry(index, attributes, itemKey)
                 : LocalIndexKeys.pointer(
-                        index, item.get(index.sortKey().getFirst().name()), itemKey);
+                        index, attributes.apply(index.sortKey().getFirst().name()), itemKey);
     }
 
-    private static Item projected(TableRules rules, Index index, Item item) {
-        SequencedSet<String> names = new LinkedHashSet<>(rules.keyAttributes());
-        index.partitionKey().stream().map(KeyAttribute::name).forEach(names::add);
-        index.sortKey().stream().map(KeyAttribute::name).forEach(names::add);
-        names.addAll(index.projection().attributes());
+    /// Whether an index shows the same of two items with one key, or nothing of both.
+    static boolean isSameIn(TableRules rules, Index index, StoredItem item, StoredItem other) {
+        return index.projection().kind() == IndexProjection.Kind.ALL
+                ? item.sizeBytes() == other.sizeBytes()
+                        && ItemComparison.areEqual(item.attributes(), other.attributes())
+                : shown(rules, index).stream()
+                        .map(Bytes::utf8)
+                        .allMatch(name ->
+                                ItemComparison.isSameIn(
+                                        item.attributes(), other.attributes(), name));
+    }
+
+    private static Item projected(TableRules rules, Index index, StoredItem item) {
         SequencedMap<String, AttributeValue> attributes = new LinkedHashMap<>();
-        for (String name : names) {
-            AttributeValue value = item.get(name);
+        for (String name : shown(rules, index)) {
+            AttributeValue value = AttributeFinder.find(item.attributes(), name);
             if (value != null) {
                 attributes.put(name, value);
             }
@@ -63,32 +76,20 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
         return new Item(attributes);
     }
 
-    /// An item as it is stored, parsed once for all indexes.
-    static final class Stored {
-        private final Bytes attributes;
-        private final int sizeBytes;
-        private final Item parsed;
-
-        Stored(StoredItem item) {
-            attributes = item.attributes();
-            sizeBytes = item.sizeBytes();
-            parsed = ItemCodec.fromBytes(UnsafeByteOperations.unsafeWrap(attributes.array()));
-        }
-
-        private Item parsed() {
-            return parsed;
-        }
+    /// Names of all attributes that an index shows, unless it shows whole items.
+    private static SequencedSet<String> shown(TableRules rules, Index index) {
+        SequencedSet<String> names = new LinkedHashSet<>(rules.keyAttributes());
+        index.partitionKey().stream().map(KeyAttribute::name).forEach(names::add);
+        index.sortKey().stream().map(KeyAttribute::name).forEach(names::add);
+        names.addAll(index.projection().attributes());
+        return names;
     }
 
-    /// Whether both tell a reader the same. Clients send the same attributes in another order.
+    /// Whether both tell a reader the same.
     boolean isSame(IndexEntry other) {
         return key.equals(other.key)
                 && sizeBytes == other.sizeBytes
-                && (attributes.equals(other.attributes) || parsed().equals(other.parsed()));
-    }
-
-    private Item parsed() {
-        return ItemCodec.fromBytes(UnsafeByteOperations.unsafeWrap(attributes.array()));
+                && ItemComparison.areEqual(attributes, other.attributes);
     }
 
     long bytes() {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// who does so, and how far that is.
 public final class IndexFeeds {
     /// Tells nothing that is read: the entry that writes it gives a session its time.
-    private static final Bytes OPENED = PartitionState.meta("feed-session");
+    static final Bytes OPENED = PartitionState.meta("feed-session");
 
     private IndexFeeds() {}
 

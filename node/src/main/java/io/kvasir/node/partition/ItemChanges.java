@@ -1,6 +1,5 @@
 package io.kvasir.node.partition;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.item.AttributeValue;
@@ -12,6 +11,7 @@ import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.AttributeFinder;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.ItemComparison;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,11 +83,9 @@ public final class ItemChanges {
         }
         StoredItem was = stored(key, view.apply(key));
         StoredItem is = stored(key, after);
-        if (isSame(was, is)) {
-            return Optional.empty();
-        }
         List<ChangeRecord.Left> left = left(rules, globalKey, was, is);
-        Optional<StreamedChange> streamed = stream.map(rule -> streamed(rules, rule, was, is));
+        Optional<StreamedChange> streamed =
+                stream.filter(_ -> !isSame(was, is)).map(rule -> streamed(rules, rule, was, is));
         return left.isEmpty() && streamed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new ChangeRecord(globalKey, version, left, streamed).mutation());
@@ -97,51 +95,34 @@ public final class ItemChanges {
         return value == null ? null : StoredItem.decode(key, value);
     }
 
-    /// Clients send the same attributes in another order.
     private static boolean isSame(@Nullable StoredItem was, @Nullable StoredItem is) {
         if (was == null || is == null) {
             return was == null && is == null;
         }
         return was.sizeBytes() == is.sizeBytes()
-                && (was.attributes().equals(is.attributes())
-                        || parsed(was.attributes()).equals(parsed(is.attributes())));
-    }
-
-    private static Item parsed(Bytes attributes) {
-        return ItemCodec.fromBytes(UnsafeByteOperations.unsafeWrap(attributes.array()));
+                && ItemComparison.areEqual(was.attributes(), is.attributes());
     }
 
     /// One for each global index that shows the change.
     private static List<ChangeRecord.Left> left(
             TableRules rules, Bytes globalKey, @Nullable StoredItem was, @Nullable StoredItem is) {
-        List<Index> indexes = rules.globalIndexes();
-        if (indexes.isEmpty()) {
-            return List.of();
-        }
-        IndexEntry.@Nullable Stored before = was == null ? null : new IndexEntry.Stored(was);
-        IndexEntry.@Nullable Stored now = is == null ? null : new IndexEntry.Stored(is);
         List<ChangeRecord.Left> left = new ArrayList<>();
-        for (Index index : indexes) {
-            Optional<IndexEntry> old = entry(rules, index, globalKey, before);
-            Optional<IndexEntry> present = entry(rules, index, globalKey, now);
-            boolean isSame =
-                    old.isPresent() == present.isPresent()
-                            && (old.isEmpty() || old.get().isSame(present.orElseThrow()));
-            if (!isSame) {
-                Bytes gone =
-                        old.map(IndexEntry::key)
-                                .filter(entry ->
-                                        present.filter(one -> one.key().equals(entry)).isEmpty())
-                                .orElse(Bytes.EMPTY);
+        for (Index index : rules.globalIndexes()) {
+            if (was != null && is != null && IndexEntry.isSameIn(rules, index, was, is)) {
+                continue;
+            }
+            Optional<Bytes> old = entry(index, globalKey, was);
+            Optional<Bytes> present = entry(index, globalKey, is);
+            if (old.isPresent() || present.isPresent()) {
+                Bytes gone = old.equals(present) ? Bytes.EMPTY : old.orElse(Bytes.EMPTY);
                 left.add(new ChangeRecord.Left(index.keyspace(), gone));
             }
         }
         return left;
     }
 
-    private static Optional<IndexEntry> entry(
-            TableRules rules, Index index, Bytes globalKey, IndexEntry.@Nullable Stored item) {
-        return item == null ? Optional.empty() : IndexEntry.of(rules, index, globalKey, item);
+    private static Optional<Bytes> entry(Index index, Bytes globalKey, @Nullable StoredItem item) {
+        return item == null ? Optional.empty() : IndexEntry.key(index, globalKey, item);
     }
 
     private StreamedChange streamed(

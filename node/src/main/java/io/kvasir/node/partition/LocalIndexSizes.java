@@ -130,9 +130,7 @@ public record LocalIndexSizes(SequencedMap<Integer, TableSize> byNumber) {
     private static int sizeBytes(TableRules rules, Index index, Bytes globalKey, StoredItem item) {
         return index.projection().kind() == IndexProjection.Kind.ALL
                 ? item.sizeBytes()
-                : IndexEntry.of(rules, index, globalKey, new IndexEntry.Stored(item))
-                        .map(IndexEntry::sizeBytes)
-                        .orElse(0);
+                : IndexEntry.of(rules, index, globalKey, item).map(IndexEntry::sizeBytes).orElse(0);
     }
 
     void write(ByteWriter value) {

@@ -1,0 +1,64 @@
+package io.kvasir.proto;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.Item;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Whether two items are equal, by their bytes. Equal ones may have different bytes: clients send
+/// the same attributes in another order. Most that differ are told apart by one attribute.
+public final class ItemComparison {
+    private ItemComparison() {}
+
+    /// @param item bytes of a kvasir.v1.Item
+    /// @param other the same
+    /// @throws InvalidArgumentException where the bytes are no item
+    public static boolean areEqual(Bytes item, Bytes other) {
+        if (item.equals(other)) {
+            return true;
+        }
+        Bytes name = firstChanged(item.array(), other.array());
+        return (name == null || isSameIn(item, other, name)) && parsed(item).equals(parsed(other));
+    }
+
+    /// Whether both have the same under a name.
+    ///
+    /// @param name in UTF-8
+    /// @throws InvalidArgumentException where the bytes are no item
+    public static boolean isSameIn(Bytes item, Bytes other, Bytes name) {
+        Bytes value = AttributeFinder.value(item, name);
+        Bytes present = AttributeFinder.value(other, name);
+        return Objects.equals(value, present)
+                || (value != null
+                        && present != null
+                        && AttributeFinder.decode(value).equals(AttributeFinder.decode(present)));
+    }
+
+    /// The name in the first entry that is not the same in both; null where that cannot be told.
+    private static @Nullable Bytes firstChanged(byte[] item, byte[] other) {
+        ItemFields left = new ItemFields(item);
+        ItemFields right = new ItemFields(other);
+        while (left.next(item.length) && right.next(other.length)) {
+            if (!Arrays.equals(item, left.at, left.end, other, right.at, right.end)) {
+                return name(item, left);
+            }
+            left.at = left.end;
+            right.at = right.end;
+        }
+        return null;
+    }
+
+    private static @Nullable Bytes name(byte[] item, ItemFields entry) {
+        int end = entry.end;
+        return entry.next(end) && entry.isName()
+                ? Bytes.ofOwned(Arrays.copyOfRange(item, entry.at, entry.end))
+                : null;
+    }
+
+    private static Item parsed(Bytes attributes) {
+        return ItemCodec.fromBytes(UnsafeByteOperations.unsafeWrap(attributes.array()));
+    }
+}
