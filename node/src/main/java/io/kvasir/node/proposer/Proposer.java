@@ -2,20 +2,15 @@ package io.kvasir.node.proposer;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
-import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.key.GlobalKey;
-import io.kvasir.node.partition.Basis;
 import io.kvasir.node.partition.Command;
 import io.kvasir.node.partition.Commands;
 import io.kvasir.node.partition.Deletions;
 import io.kvasir.node.partition.Entry;
 import io.kvasir.node.partition.EntryBuilder;
-import io.kvasir.node.partition.Expiry;
 import io.kvasir.node.partition.FeedStep;
 import io.kvasir.node.partition.HybridTime;
 import io.kvasir.node.partition.ItemChanges;
 import io.kvasir.node.partition.PartitionState;
-import io.kvasir.node.partition.Pointers;
 import io.kvasir.node.partition.TransactionStep;
 import io.kvasir.node.partition.WriteCommand;
 import io.kvasir.node.partition.WriteOutcome;
@@ -76,6 +71,7 @@ public final class Proposer {
     private final ProposerMetrics metrics;
     private final Supplier<Level> level;
     private final KnownSizes sizes;
+    private final OperationEvaluator evaluator;
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicInteger waitingCount = new AtomicInteger();
@@ -116,6 +112,7 @@ public final class Proposer {
         this.metrics = metrics;
         this.level = level;
         this.sizes = sizes;
+        this.evaluator = new OperationEvaluator(clock, leaderClock, metrics);
     }
 
     /// @param deadlineNanos on the monotonic clock; operations not evaluated by then are dropped
@@ -412,21 +409,14 @@ public final class Proposer {
                 next != null && evaluated.size() < OPERATIONS_PER_ENTRY_MAX && !on.hasManyTables();
                 next = peek()) {
             // Each at its own time: where items come from a slow disk, some have just arrived.
-            WriteOutcome early = refusal(next, state, clock.nanos().getAsLong());
+            WriteOutcome early = evaluator.refusal(next, state, clock.nanos().getAsLong());
             if (early == null) {
-                Function<Bytes, @Nullable Bytes> all = on.view(state);
                 long wallMs = clock.wallMillis().getAsLong();
                 long version = HybridTime.next(hybridTime, next.command.heardVersion(), wallMs);
                 Commands.Result evaluation =
-                        Commands.evaluate(
-                                next.command,
-                                new Basis(
-                                        version,
-                                        leaderClock.nowMs(),
-                                        seenBy(next.command, state, all),
-                                        state.locks() > 0 || on.overlay.mayLock(),
-                                        state.tables()));
-                List<Mutation> mutations = entailed(state, all, version, evaluation.mutations());
+                        evaluator.evaluate(
+                                next.command, version, state, on.overlay.mayLock(), on.view(state));
+                List<Mutation> mutations = evaluation.mutations();
                 if (builder.tryAdd(mutations, on.countsBytesMax(state, mutations))) {
                     hybridTime = version;
                     on.add(lastNumber + 1, state, mutations);
@@ -445,53 +435,6 @@ public final class Proposer {
         }
         on.full = evaluated.size() == OPERATIONS_PER_ENTRY_MAX || on.hasManyTables();
         return !evaluated.isEmpty();
-    }
-
-    /// The store as a command's caller sees it.
-    private Function<Bytes, @Nullable Bytes> seenBy(
-            Command command, PartitionState state, Function<Bytes, @Nullable Bytes> all) {
-        return state.tables().rules().isEmpty() || command.withExpired()
-                ? all
-                : Expiry.hiding(state.tables(), clock.expirySeconds().getAsLong(), all);
-    }
-
-    /// With what the rules of tables entail.
-    private List<Mutation> entailed(
-            PartitionState state,
-            Function<Bytes, @Nullable Bytes> all,
-            long version,
-            List<Mutation> written) {
-        if (state.tables().rules().isEmpty()) {
-            return written;
-        }
-        List<Mutation> mutations = Pointers.kept(state.tables(), written, all);
-        mutations = Expiry.noting(state.tables(), clock.expirySeconds().getAsLong(), mutations);
-        return ItemChanges.noting(state.tables(), version, false, mutations, all);
-    }
-
-    /// Why an operation is not evaluated at all; null where it is.
-    private @Nullable WriteOutcome refusal(
-            Operation operation, PartitionState state, long nowNanos) {
-        if (operation.deadlineNanos - nowNanos <= 0) {
-            metrics.expired.increment();
-            return WriteOutcome.Failed.of(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    "the deadline passed while the write waited; it was not begun");
-        }
-        if (state.isSealed()) {
-            return Refusals.rejected("partition " + state.partition() + " is about to be absorbed");
-        }
-        for (Bytes key : operation.command.keys()) {
-            if (!state.range().contains(key)) {
-                return WriteOutcome.Failed.of(
-                        ErrorCode.WRONG_PARTITION,
-                        "partition " + state.partition() + " does not hold key " + key);
-            }
-            if (operation.command.bringsWork() && state.isDropped(GlobalKey.keyspaceOf(key))) {
-                return WriteOutcome.Failed.of(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
-            }
-        }
-        return null;
     }
 
     private void append(InFlight inFlight) {

@@ -1,0 +1,98 @@
+package io.kvasir.node.proposer;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.node.partition.Basis;
+import io.kvasir.node.partition.Command;
+import io.kvasir.node.partition.Commands;
+import io.kvasir.node.partition.Expiry;
+import io.kvasir.node.partition.ItemChanges;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.Pointers;
+import io.kvasir.node.partition.WriteOutcome;
+import io.kvasir.node.proposer.Submission.Operation;
+import io.kvasir.node.store.Mutation;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The evaluator of what clients ask a leader for: whether an operation is evaluated at all, what
+/// it comes to, and what the rules of its table have it change besides.
+final class OperationEvaluator {
+    private final ProposerClock clock;
+    private final LeaderClock leaderClock;
+    private final ProposerMetrics metrics;
+
+    OperationEvaluator(ProposerClock clock, LeaderClock leaderClock, ProposerMetrics metrics) {
+        this.clock = clock;
+        this.leaderClock = leaderClock;
+        this.metrics = metrics;
+    }
+
+    /// @param version that written items get
+    /// @param mayLock what is in flight may lock items
+    /// @param view the store as it will be once everything before is applied
+    Commands.Result evaluate(
+            Command command,
+            long version,
+            PartitionState state,
+            boolean mayLock,
+            Function<Bytes, @Nullable Bytes> view) {
+        Commands.Result written =
+                Commands.evaluate(
+                        command,
+                        new Basis(
+                                version,
+                                leaderClock.nowMs(),
+                                seenBy(command, state, view),
+                                state.locks() > 0 || mayLock,
+                                state.tables()));
+        return state.tables().rules().isEmpty()
+                ? written
+                : new Commands.Result(
+                        written.outcome(), entailed(state, view, version, written.mutations()));
+    }
+
+    /// The store as a command's caller sees it.
+    private Function<Bytes, @Nullable Bytes> seenBy(
+            Command command, PartitionState state, Function<Bytes, @Nullable Bytes> view) {
+        return state.tables().rules().isEmpty() || command.withExpired()
+                ? view
+                : Expiry.hiding(state.tables(), clock.expirySeconds().getAsLong(), view);
+    }
+
+    private List<Mutation> entailed(
+            PartitionState state,
+            Function<Bytes, @Nullable Bytes> view,
+            long version,
+            List<Mutation> written) {
+        List<Mutation> mutations = Pointers.kept(state.tables(), written, view);
+        mutations = Expiry.noting(state.tables(), clock.expirySeconds().getAsLong(), mutations);
+        return ItemChanges.noting(state.tables(), version, false, mutations, view);
+    }
+
+    /// Why an operation is not evaluated at all; null where it is.
+    @Nullable WriteOutcome refusal(Operation operation, PartitionState state, long nowNanos) {
+        if (operation.deadlineNanos - nowNanos <= 0) {
+            metrics.expired.increment();
+            return WriteOutcome.Failed.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "the deadline passed while the write waited; it was not begun");
+        }
+        if (state.isSealed()) {
+            return Refusals.rejected("partition " + state.partition() + " is about to be absorbed");
+        }
+        for (Bytes key : operation.command.keys()) {
+            if (!state.range().contains(key)) {
+                return WriteOutcome.Failed.of(
+                        ErrorCode.WRONG_PARTITION,
+                        "partition " + state.partition() + " does not hold key " + key);
+            }
+            if (operation.command.bringsWork() && state.isDropped(GlobalKey.keyspaceOf(key))) {
+                return WriteOutcome.Failed.of(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
+            }
+        }
+        return null;
+    }
+}
