@@ -20,10 +20,12 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /// Secondary indexes by Kvasir's own client, on the cluster of the other tests.
 @ExtendWith(Cluster.class)
@@ -114,5 +116,35 @@ class JavaClientIndexTest {
                     .until(() ->
                             own.scan(Scan.of("parcels").index("by-place")).items().size() == 6);
         }
+    }
+
+    @Test
+    void anIndexHidesWhatHasExpiredAsItsTableDoes(DynamoDbClient aws) {
+        try (KvasirClient own = KvasirClient.connect(cluster.endpoint())) {
+            own.createTable(
+                    "sessions",
+                    KeySchema.of("id", KeyType.S),
+                    List.of(TableIndex.global("by-user", "user", KeyType.S)));
+            own.updateExpiry("sessions", Optional.of("until"));
+            long now = Instant.now().getEpochSecond();
+            Item lasting = session("lasting", now + 3_600);
+            own.put(PutItem.into("sessions", session("over", now)));
+            own.put(PutItem.into("sessions", lasting));
+
+            Query ofUser = Query.of("sessions", "user", AttributeValue.of("nina")).index("by-user");
+            assertThat(own.query(ofUser.strong()).items()).containsExactly(lasting);
+            // It is there, and not deleted yet: the service's API shows it until then.
+            await().atMost(WAIT)
+                    .until(() ->
+                            aws.scan(scan -> scan.tableName("sessions").indexName("by-user"))
+                                            .count()
+                                    == 2);
+        }
+    }
+
+    private static Item session(String id, long until) {
+        return Item.of("id", AttributeValue.of(id))
+                .with("user", AttributeValue.of("nina"))
+                .with("until", AttributeValue.of(until));
     }
 }

@@ -20,6 +20,11 @@ public record ExpiryRule(
     /// Whoever writes such a time means something else by it.
     static final long PAST_SECONDS_MAX = Duration.ofDays(5 * 365).toSeconds();
 
+    /// One for reads only.
+    public static ExpiryRule by(String attribute) {
+        return new ExpiryRule(Bytes.utf8(attribute), 0, false, Optional.empty());
+    }
+
     /// When an item expires, in seconds; empty: never.
     ///
     /// @param attributes bytes of a kvasir.v1.Item
@@ -35,7 +40,7 @@ public record ExpiryRule(
     }
 
     /// @param nowSeconds 0: it is not known, and nothing has expired
-    boolean isExpired(Bytes attributes, long nowSeconds) {
+    public boolean isExpired(Bytes attributes, long nowSeconds) {
         if (nowSeconds == 0) {
             return false;
         }

@@ -8,6 +8,7 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.partition.Expiry;
+import io.kvasir.node.partition.ExpiryRule;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.LastDeletes;
 import io.kvasir.node.partition.StoredItem;
@@ -49,6 +50,14 @@ public final class Reader {
             return tables.rules().isEmpty()
                     ? NONE
                     : (key, item) -> Expiry.isHidden(tables, Space.inner(key), item, nowSeconds);
+        }
+
+        /// Of a global index.
+        ///
+        /// @param attribute that says when an entry's item expires
+        static Hidden by(String attribute, long nowSeconds) {
+            ExpiryRule rule = ExpiryRule.by(attribute);
+            return (key, item) -> rule.isExpired(item.attributes(), nowSeconds);
         }
     }
 

@@ -335,12 +335,18 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 });
     }
 
+    private static Reader.Hidden hidden(ReadRequest request, Replica replica) {
+        if (request.getWithExpired()) {
+            return Reader.Hidden.NONE;
+        }
+        return request.getExpiryAttribute().isEmpty()
+                ? Reader.Hidden.of(replica.state().tables(), replica.expirySeconds())
+                : Reader.Hidden.by(request.getExpiryAttribute(), replica.expirySeconds());
+    }
+
     private Optional<ReadResponse.Builder> items(
             ReadRequest request, List<KeyRange> ranges, Replica replica, Tier tier) {
-        Reader.Hidden hidden =
-                request.getWithExpired()
-                        ? Reader.Hidden.NONE
-                        : Reader.Hidden.of(replica.state().tables(), replica.expirySeconds());
+        Reader.Hidden hidden = hidden(request, replica);
         return switch (request.getReadCase()) {
             case KEYS -> reader.keys(replica.store(), request.getKeys(), tier, hidden);
             case RANGE -> {

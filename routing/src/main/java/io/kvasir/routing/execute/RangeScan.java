@@ -58,7 +58,7 @@ public record RangeScan(
                 filter,
                 projection,
                 countOnly,
-                ReadOptions.STRONG.withExpired(options.withExpired()),
+                options.strong(),
                 localIndex);
     }
 

@@ -132,6 +132,7 @@ final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
         return ReadRequest.newBuilder()
                 .setPartition(partition)
                 .setWithExpired(options.withExpired())
+                .setExpiryAttribute(options.expiryAttribute())
                 .setConsistency(
                         strong
                                 ? io.kvasir.proto.v1.Consistency.STRONG

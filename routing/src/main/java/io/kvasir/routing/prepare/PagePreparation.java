@@ -10,7 +10,9 @@ import io.kvasir.model.expression.Substitutions;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.table.Index;
 import io.kvasir.model.table.ItemOrder;
+import io.kvasir.model.table.Table;
 import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.Projection;
 import io.kvasir.routing.execute.LocalIndexRange;
@@ -18,6 +20,7 @@ import io.kvasir.routing.execute.RangeScan;
 import io.kvasir.routing.request.ByIndex;
 import io.kvasir.routing.request.PageOptions;
 import io.kvasir.routing.request.Query;
+import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.Scan;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -171,11 +174,24 @@ public final class PagePreparation {
                         filter,
                         projection,
                         page.countOnly(),
-                        preparation.options(page.read()),
+                        options(order, page),
                         order.isLocal()
                                 ? Optional.of(
                                         new LocalIndexRange(
                                                 order.index().orElseThrow().number(), rest))
                                 : Optional.empty()));
+    }
+
+    /// Partitions of a global index know none of its table's rules.
+    private ReadOptions options(ItemOrder order, PageOptions page) {
+        ReadOptions options = preparation.options(page.read());
+        Table table = order.table();
+        boolean hidesExpired =
+                order.index().filter(Index::isGlobal).isPresent()
+                        && table.expiry().isOn()
+                        && !table.settings().returnsExpired();
+        return hidesExpired
+                ? options.withExpiryAttribute(table.settings().timeToLiveAttribute().orElse(""))
+                : options;
     }
 }
