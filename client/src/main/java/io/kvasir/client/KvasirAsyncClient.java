@@ -12,6 +12,7 @@ import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -235,6 +236,18 @@ public final class KvasirAsyncClient {
                                 Kind.READ,
                                 deadline(Optional.empty())),
                 Replies::of);
+    }
+
+    /// As `KvasirClient.tableSize`.
+    public CompletableFuture<Optional<TableSize>> tableSize(String table) {
+        return answer(
+                () ->
+                        retries.call(
+                                TablesGrpc.getDescribeTableMethod(),
+                                Requests.tableSize(table),
+                                Kind.READ,
+                                deadline(Optional.empty())),
+                Replies::size);
     }
 
     public CompletableFuture<TableDescription> deleteTable(String name) {

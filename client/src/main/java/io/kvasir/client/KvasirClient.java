@@ -13,6 +13,7 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.TableChange;
+import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.routing.RoutingConfig;
@@ -271,6 +272,12 @@ public final class KvasirClient implements AutoCloseable {
 
     public TableDescription describeTable(String name) {
         return await(async.describeTable(name));
+    }
+
+    /// How many items a table has and how large they are, as of some seconds ago. Empty where the
+    /// cluster does not know yet, as after a change of the control plane's leader.
+    public Optional<TableSize> tableSize(String table) {
+        return await(async.tableSize(table));
     }
 
     /// Changes the settings of a table that are named; the others stay.

@@ -2,6 +2,7 @@ package io.kvasir.client;
 
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.GetItemResponse;
@@ -65,6 +66,10 @@ final class Replies {
                 table.createdAt(),
                 table.indexes().stream().map(Indexes::of).toList(),
                 table.streams());
+    }
+
+    static Optional<TableSize> size(TableResponse reply) {
+        return ClusterCodec.fromWire(reply.getTable()).size();
     }
 
     static Expiry expiry(TableResponse reply) {

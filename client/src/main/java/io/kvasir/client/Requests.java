@@ -183,6 +183,10 @@ final class Requests {
         return DescribeTableRequest.newBuilder().setTable(name).build();
     }
 
+    static DescribeTableRequest tableSize(String table) {
+        return DescribeTableRequest.newBuilder().setTable(table).setWithSize(true).build();
+    }
+
     static UpdateTableRequest updateExpiry(
             String name, Optional<String> attribute, boolean returnsExpired) {
         return UpdateTableRequest.newBuilder()
