@@ -1,5 +1,6 @@
 package io.kvasir.control.operation;
 
+import io.kvasir.model.partition.PartitionId;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 
 /// What this leader has seen under way, and what has ended since. Immutable.
 ///
@@ -24,7 +26,9 @@ public record History(SequencedMap<Operation.Key, Operation> running, List<Opera
 
     /// With what is under way now: what no longer is has ended. A split is one operation though its
     /// child loses its first leader again.
-    public History observed(List<Operation> now, Instant at) {
+    ///
+    /// @param exists whether there is a partition now
+    public History observed(List<Operation> now, Instant at, Predicate<PartitionId> exists) {
         SequencedMap<Operation.Key, Operation> next = new LinkedHashMap<>();
         Deque<Operation> over = new ArrayDeque<>(ended);
         for (Operation operation : now) {
@@ -37,7 +41,7 @@ public record History(SequencedMap<Operation.Key, Operation> running, List<Opera
         }
         for (Operation operation : running.values()) {
             if (!next.containsKey(operation.key())) {
-                over.addFirst(operation.ended(at));
+                over.addFirst(operation.ended(at, exists));
             }
         }
         while (over.size() > ENDED_MAX) {

@@ -31,7 +31,8 @@ final class MergeProgress {
                 merge.orderedAt(),
                 Optional.empty(),
                 absorbed,
-                absorbed == 0 ? 0 : Math.max(absorbed, snapshot.storedBytes(merge.right())));
+                absorbed == 0 ? 0 : Math.max(absorbed, snapshot.storedBytes(merge.right())),
+                Optional.of(merge.right()));
     }
 
     private static String step(ClusterSnapshot snapshot, MergeEntry merge) {

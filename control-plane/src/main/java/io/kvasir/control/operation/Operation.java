@@ -1,8 +1,10 @@
 package io.kvasir.control.operation;
 
+import io.kvasir.model.partition.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Work that is under way, or has ended.
 ///
@@ -11,6 +13,7 @@ import java.util.Optional;
 /// @param step what it is at, or waits for
 /// @param begunAt when it was ordered, or first seen
 /// @param bytesDone,bytesTotal of what is copied; 0: nothing is, or it is not known
+/// @param other the partition that a split makes or a merge takes in
 public record Operation(
         Kind kind,
         String subject,
@@ -19,7 +22,21 @@ public record Operation(
         Instant begunAt,
         Optional<Instant> endedAt,
         long bytesDone,
-        long bytesTotal) {
+        long bytesTotal,
+        Optional<PartitionId> other) {
+    /// Without another partition.
+    public Operation(
+            Kind kind,
+            String subject,
+            String goal,
+            String step,
+            Instant begunAt,
+            Optional<Instant> endedAt,
+            long bytesDone,
+            long bytesTotal) {
+        this(kind, subject, goal, step, begunAt, endedAt, bytesDone, bytesTotal, Optional.empty());
+    }
+
     public enum Kind {
         SPLIT,
         MOVE,
@@ -49,11 +66,21 @@ public record Operation(
     }
 
     Operation begun(Instant at) {
-        return new Operation(kind, subject, goal, step, at, endedAt, bytesDone, bytesTotal);
+        return new Operation(kind, subject, goal, step, at, endedAt, bytesDone, bytesTotal, other);
     }
 
-    Operation ended(Instant at) {
+    /// @param exists whether there is a partition now
+    Operation ended(Instant at, Predicate<PartitionId> exists) {
+        boolean isGivenUp = other.isPresent() && exists.test(other.get()) != (kind == Kind.SPLIT);
         return new Operation(
-                kind, subject, goal, "done", begunAt, Optional.of(at), bytesTotal, bytesTotal);
+                kind,
+                subject,
+                goal,
+                isGivenUp ? "given up" : "done",
+                begunAt,
+                Optional.of(at),
+                isGivenUp ? bytesDone : bytesTotal,
+                bytesTotal,
+                other);
     }
 }

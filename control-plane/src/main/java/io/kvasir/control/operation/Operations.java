@@ -54,7 +54,8 @@ public final class Operations {
                 split.orderedAt(),
                 Optional.empty(),
                 0,
-                0);
+                0,
+                Optional.of(split.child()));
     }
 
     /// A merge from its order to its end.
@@ -124,7 +125,8 @@ public final class Operations {
                             entry.rangeSince(),
                             Optional.empty(),
                             0,
-                            0));
+                            0,
+                            Optional.of(entry.id())));
         }
     }
 

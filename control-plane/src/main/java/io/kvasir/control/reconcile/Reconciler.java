@@ -118,7 +118,11 @@ public final class Reconciler implements AutoCloseable {
     private void round() throws InterruptedException {
         ClusterSnapshot snapshot = cluster.snapshot();
         long begun = cluster.nowNanos();
-        operations = operations.observed(Operations.of(snapshot, clock.instant()), clock.instant());
+        operations =
+                operations.observed(
+                        Operations.of(snapshot, clock.instant()),
+                        clock.instant(),
+                        id -> snapshot.state().partition(id).isPresent());
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (Command command : Confirmations.of(snapshot, clock.instant())) {
             LOG.info("Confirmed by the reports: {}", command);

@@ -3,21 +3,25 @@ package io.kvasir.control.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.operation.Operation.Kind;
+import io.kvasir.model.partition.PartitionId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class HistoryTest {
     private static final Instant BEGUN = Instant.ofEpochSecond(10);
     private static final Instant LATER = Instant.ofEpochSecond(20);
+    private static final PartitionId OTHER = new PartitionId(2);
+    private static final Predicate<PartitionId> EXISTS = OTHER::equals;
 
     @Test
     void whatIsNoLongerUnderWayHasEnded() {
         History history =
                 History.EMPTY
-                        .observed(List.of(operation(Kind.MOVE)), BEGUN)
-                        .observed(List.of(), LATER);
+                        .observed(List.of(operation(Kind.MOVE)), BEGUN, EXISTS)
+                        .observed(List.of(), LATER, EXISTS);
 
         assertThat(history.running()).isEmpty();
         assertThat(history.ended())
@@ -32,28 +36,46 @@ class HistoryTest {
     void aSplitWhoseChildLosesItsFirstLeaderIsStillOneOperation() {
         History history =
                 History.EMPTY
-                        .observed(List.of(operation(Kind.SPLIT)), BEGUN)
-                        .observed(List.of(), BEGUN)
-                        .observed(List.of(operation(Kind.SPLIT)), BEGUN);
+                        .observed(List.of(operation(Kind.SPLIT)), BEGUN, EXISTS)
+                        .observed(List.of(), BEGUN, EXISTS)
+                        .observed(List.of(operation(Kind.SPLIT)), BEGUN, EXISTS);
 
         assertThat(history.running()).hasSize(1);
         assertThat(history.ended()).isEmpty();
-        assertThat(history.observed(List.of(), LATER).ended()).hasSize(1);
+        assertThat(history.observed(List.of(), LATER, EXISTS).ended()).hasSize(1);
     }
 
     @Test
     void aMoveThatIsMadeTwiceIsTwo() {
         History history =
                 History.EMPTY
-                        .observed(List.of(operation(Kind.MOVE)), BEGUN)
-                        .observed(List.of(), BEGUN)
-                        .observed(List.of(operation(Kind.MOVE)), LATER)
-                        .observed(List.of(), LATER);
+                        .observed(List.of(operation(Kind.MOVE)), BEGUN, EXISTS)
+                        .observed(List.of(), BEGUN, EXISTS)
+                        .observed(List.of(operation(Kind.MOVE)), LATER, EXISTS)
+                        .observed(List.of(), LATER, EXISTS);
 
         assertThat(history.ended()).hasSize(2);
     }
 
+    @Test
+    void aSplitThatMadeNoPartitionAndAMergeThatTookNoneWereGivenUp() {
+        assertThat(end(Kind.SPLIT, EXISTS)).isEqualTo("done");
+        assertThat(end(Kind.SPLIT, _ -> false)).isEqualTo("given up");
+        assertThat(end(Kind.MERGE, _ -> false)).isEqualTo("done");
+        assertThat(end(Kind.MERGE, EXISTS)).isEqualTo("given up");
+    }
+
+    private static String end(Kind kind, Predicate<PartitionId> exists) {
+        return History.EMPTY
+                .observed(List.of(operation(kind)), BEGUN, EXISTS)
+                .observed(List.of(), LATER, exists)
+                .ended()
+                .getFirst()
+                .step();
+    }
+
     private static Operation operation(Kind kind) {
-        return new Operation(kind, "p1", "goal", "step", BEGUN, Optional.empty(), 0, 0);
+        return new Operation(
+                kind, "p1", "goal", "step", BEGUN, Optional.empty(), 0, 0, Optional.of(OTHER));
     }
 }
