@@ -6,6 +6,7 @@ import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.operation.Operation;
 import io.kvasir.control.operation.Operations;
 import io.kvasir.control.placement.balance.LeaderBalance;
+import io.kvasir.control.placement.division.DivisionRoom;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.reason.WhyNot;
@@ -36,8 +37,10 @@ import io.kvasir.proto.v1.SplitPartitionRequest;
 import io.kvasir.proto.v1.TransferLeaderRequest;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,12 +48,16 @@ import org.slf4j.LoggerFactory;
 /// carries it out.
 public final class OperatorCalls {
     private static final Logger LOG = LoggerFactory.getLogger(OperatorCalls.class);
+    private static final int TRANSFERS_KEPT_MAX = 100;
 
     private final LiveCluster cluster;
     private final LeaderGate gate;
     private final CommandLog commands;
     private final Reconciler reconciler;
     private final InstantSource clock;
+
+    /// Partitions that operators had go over to another leader, the latest last.
+    private final SequencedSet<PartitionId> transferred = new LinkedHashSet<>();
 
     public OperatorCalls(
             LiveCluster cluster,
@@ -66,6 +73,16 @@ public final class OperatorCalls {
     }
 
     OperationResponse split(SplitPartitionRequest request) throws InterruptedException {
+        ClusterSnapshot snapshot = cluster.snapshot();
+        Optional<String> obstacle =
+                snapshot.state()
+                        .partition(new PartitionId(request.getPartition()))
+                        // The same order again is answered as before.
+                        .filter(entry -> snapshot.state().split(entry.id()).isEmpty())
+                        .flatMap(new DivisionRoom(Overview.of(snapshot))::obstacle);
+        if (obstacle.isPresent()) {
+            throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, obstacle.get());
+        }
         Reply reply =
                 Calls.run(
                         commands,
@@ -186,8 +203,9 @@ public final class OperatorCalls {
         Overview overview = Overview.of(cluster.snapshot());
         boolean takenBack = LeaderBalance.isTakenBack(overview, partition, to);
         Calls.run(commands, gate, new Command.PreferLeader(partition, to));
+        List<PartitionId> ordered = transfersWith(partition);
         Optional<PartitionId> inReturn =
-                takenBack ? inReturn(overview, partition, to) : Optional.empty();
+                takenBack ? inReturn(overview, partition, to, ordered) : Optional.empty();
         String step = "the leader is to hand it over";
         if (inReturn.isPresent()) {
             step += ", and to lead " + inReturn.get() + " in return";
@@ -202,10 +220,22 @@ public final class OperatorCalls {
                         step));
     }
 
+    private List<PartitionId> transfersWith(PartitionId latest) {
+        synchronized (transferred) {
+            transferred.addLast(latest);
+            if (transferred.size() > TRANSFERS_KEPT_MAX) {
+                transferred.removeFirst();
+            }
+            return List.copyOf(transferred);
+        }
+    }
+
     /// @return what was ordered; empty where there is nothing, or it was refused
-    private Optional<PartitionId> inReturn(Overview overview, PartitionId partition, NodeId to)
+    private Optional<PartitionId> inReturn(
+            Overview overview, PartitionId partition, NodeId to, List<PartitionId> ordered)
             throws InterruptedException {
-        Optional<Command.PreferLeader> other = LeaderBalance.inReturn(overview, partition, to);
+        Optional<Command.PreferLeader> other =
+                LeaderBalance.inReturn(overview, partition, to, ordered);
         if (other.isPresent()) {
             try {
                 Calls.run(commands, gate, other.get());

@@ -70,4 +70,18 @@ class DivisionForLoadTest {
         setCpuLoads(1, 1, 1);
         assertThat(plan(1L << 30, 1e9).actions()).hasSize(NODES);
     }
+
+    /// Each division brings every node a replica.
+    @Test
+    void noMoreIsDividedThanEachNodeThatFollowsHasMemoryFor() {
+        // It has told of the one that it leads, and has yet to make the others.
+        cluster.setRoom(1, NODES - 1 + 2);
+        Plan plan = plan(1L << 30, 1e9);
+        assertThat(plan.actions()).hasSize(2);
+        assertThat(plan.rejections())
+                .extracting(Rejection::reason)
+                .singleElement()
+                .asString()
+                .contains("has no memory for one more replica");
+    }
 }

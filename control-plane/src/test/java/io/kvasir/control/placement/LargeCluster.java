@@ -125,10 +125,17 @@ final class LargeCluster {
     }
 
     void setCpuLoad(int node, double load) {
+        set(node, new NodeCapacity(0, 0, OptionalInt.empty(), OptionalDouble.of(load)));
+    }
+
+    /// @param replicas that it has memory for besides its own
+    void setRoom(int node, int replicas) {
+        set(node, NodeCapacity.ofRoom(OptionalInt.of(replicas)));
+    }
+
+    private void set(int node, NodeCapacity capacity) {
         observed = null;
-        capacities.put(
-                nodes.get(node).id(),
-                new NodeCapacity(0, 0, OptionalInt.empty(), OptionalDouble.of(load)));
+        capacities.put(nodes.get(node).id(), capacity);
     }
 
     boolean isSilent(NodeId node) {

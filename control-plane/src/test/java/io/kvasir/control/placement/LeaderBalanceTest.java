@@ -2,10 +2,13 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.placement.balance.LeaderBalance;
 import io.kvasir.control.placement.plan.Action;
+import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.state.Command;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
 import io.kvasir.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,6 +43,29 @@ class LeaderBalanceTest {
         cluster.submit(plan);
         assertThat(cluster.leaders()).containsOnly(5);
         assertThat(cluster.plan(64).actions()).isEmpty();
+    }
+
+    @Test
+    void whatAnOperatorHadGoOverStaysWhereAnotherCanBeLedInReturn() {
+        cluster.addNodes(2, "");
+        cluster.place(List.of(List.of(0, 1), List.of(1, 0), List.of(1, 0)));
+
+        assertThat(inReturn(List.of())).isEqualTo(new PartitionId(2));
+        assertThat(inReturn(List.of(new PartitionId(2)))).isEqualTo(new PartitionId(3));
+        assertThat(inReturn(List.of(new PartitionId(3), new PartitionId(2))))
+                .as("the earliest of them")
+                .isEqualTo(new PartitionId(3));
+    }
+
+    /// For the first partition, which goes over to the second node.
+    private PartitionId inReturn(List<PartitionId> ordered) {
+        return LeaderBalance.inReturn(
+                        Overview.of(cluster.snapshot()),
+                        new PartitionId(1),
+                        cluster.node(1),
+                        ordered)
+                .orElseThrow()
+                .partition();
     }
 
     @Test

@@ -116,6 +116,14 @@ final class SmallCluster {
     }
 
     Plan plan(int actionsMax) {
+        int replicas = state.partitions().values().iterator().next().replicas().size();
+        return Planner.plan(
+                snapshot(),
+                new PlacementLimits(replicas, replicas, 0, actionsMax, ELASTIC),
+                new Seed(0).random("any"));
+    }
+
+    ClusterSnapshot snapshot() {
         Map<NodeId, List<ReplicaReport>> reports = new HashMap<>();
         for (PartitionEntry entry : state.partitions().values()) {
             reports.computeIfAbsent(leader(entry), _ -> new ArrayList<>()).add(report(entry));
@@ -132,16 +140,8 @@ final class SmallCluster {
                                         NodeCapacity.UNKNOWN));
             }
         }
-        int replicas = state.partitions().values().iterator().next().replicas().size();
-        return Planner.plan(
-                new ClusterSnapshot(
-                        state,
-                        observed,
-                        NOW_NANOS,
-                        SILENCE_MAX,
-                        Instant.EPOCH.plusNanos(NOW_NANOS)),
-                new PlacementLimits(replicas, replicas, 0, actionsMax, ELASTIC),
-                new Seed(0).random("any"));
+        return new ClusterSnapshot(
+                state, observed, NOW_NANOS, SILENCE_MAX, Instant.EPOCH.plusNanos(NOW_NANOS));
     }
 
     private NodeId leader(PartitionEntry entry) {

@@ -72,8 +72,11 @@ public final class LeaderBalance {
     }
 
     /// What its leader may lead in return for a partition that goes over to another.
+    ///
+    /// @param ordered partitions that operators had go over lately, the latest last: these stay
+    ///   where there are others
     public static Optional<Command.PreferLeader> inReturn(
-            Overview overview, PartitionId partition, NodeId to) {
+            Overview overview, PartitionId partition, NodeId to, List<PartitionId> ordered) {
         Optional<NodeId> from = leading(overview, partition);
         if (from.isEmpty()) {
             return Optional.empty();
@@ -84,8 +87,8 @@ public final class LeaderBalance {
                         seen.entry().replicas().stream()
                                 .anyMatch(replica ->
                                         replica.node().equals(from.get()) && seen.mayLead(replica)))
-                .map(seen -> new Command.PreferLeader(seen.id(), from.get()))
-                .findFirst();
+                .min(Comparator.comparingInt(seen -> ordered.indexOf(seen.id())))
+                .map(seen -> new Command.PreferLeader(seen.id(), from.get()));
     }
 
     private void consider(Seen seen) {

@@ -32,6 +32,7 @@ public final class PartitionDivision {
     private final Set<NodeId> dividing = new TreeSet<>();
     private final double idlestCpuLoad;
     private final long bytesMax;
+    private final DivisionRoom room;
 
     private PartitionDivision(
             Overview overview, ElasticLimits limits, long bytesMax, Plan.Draft draft) {
@@ -40,6 +41,7 @@ public final class PartitionDivision {
         this.draft = draft;
         this.idlestCpuLoad = overview.idlestCpuLoad();
         this.bytesMax = bytesMax;
+        this.room = new DivisionRoom(overview);
     }
 
     /// @param bytesMax a partition of more is divided
@@ -79,6 +81,7 @@ public final class PartitionDivision {
             return;
         }
         dividing.add(group.leader());
+        room.take(entry);
         draft.add(
                 new Action(
                         new Command.SplitPartition(
@@ -147,6 +150,8 @@ public final class PartitionDivision {
         if (dividing.contains(group.leader())) {
             return "node " + group.leader() + " divides another partition";
         }
-        return seen.isSettled() ? null : "its replicas are being changed, or have not caught up";
+        return seen.isSettled()
+                ? room.obstacle(seen.entry()).orElse(null)
+                : "its replicas are being changed, or have not caught up";
     }
 }
