@@ -12,6 +12,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class DivisionForSizeTest {
     private static final double GB = 1L << 30;
     private static final double TB = 1L << 40;
+
+    /// More does not fit.
+    private static final double OF_ONE_NODE_MAX = 40 * TB;
+
     private static final long NOT_SET = Long.MAX_VALUE;
 
     /// `copy-rate` as it is by default.
@@ -53,24 +57,24 @@ class DivisionForSizeTest {
     @EnabledIfSystemProperty(named = "kvasir.simulation.sizes", matches = "true")
     void all() {
         System.out.println("| nodes | data | partitions | fullest node | lost node rebuilt |");
+        System.out.println("|--:|--:|--:|--:|--:|");
         for (int nodes : new int[] {3, 10, 100, 1_000, 10_000}) {
-            GrowingData data = new GrowingData(nodes, NOT_SET);
             for (double size : new double[] {10 * GB, TB, 100 * TB, 1024 * TB}) {
+                if (size * 3 / nodes > OF_ONE_NODE_MAX) {
+                    break;
+                }
+                GrowingData data = new GrowingData(nodes, NOT_SET);
                 data.growTo(size);
                 System.out.printf(
                         Locale.ROOT,
-                        "| %,d | %,.0f GB | %,d | %.2f |%n",
+                        "| %,d | %,.0f GB | %,d | %.2f | %s |%n",
                         nodes,
                         size / GB,
                         data.partitions(),
-                        data.fullest());
-            }
-            if (nodes > 3) {
-                System.out.printf(
-                        Locale.ROOT,
-                        "| %,d | rebuilt in %.1f h |%n",
-                        nodes,
-                        data.rebuilding(BYTES_PER_SECOND).toMinutes() / 60.0);
+                        data.fullest(),
+                        nodes == 3
+                                ? "once it is back"
+                                : data.rebuilding(BYTES_PER_SECOND).toMinutes() + " min");
             }
         }
     }
