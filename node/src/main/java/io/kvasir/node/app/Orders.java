@@ -19,6 +19,7 @@ import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +85,8 @@ final class Orders {
         }
         work.forgetDone();
         handOvers.note(nowNanos);
+        // Before a change of members begins that would wait for a copy of the damaged one.
+        handOverDamaged(nowNanos);
         var desired = assignments.desired();
         if (desired.isPresent()) {
             desired.get().sequencedValues().forEach(divisions::prepare);
@@ -97,7 +100,6 @@ final class Orders {
         }
         desired.ifPresent(this::removeStopped);
         desired.ifPresent(this::forgetOthers);
-        handOverDamaged(nowNanos);
     }
 
     /// Before the node stops: gives every leadership to a member that can take it, so that nobody
@@ -258,13 +260,23 @@ final class Orders {
         }
     }
 
-    /// A damaged replica goes on replicating, but must not lead: it cannot answer.
+    /// A damaged replica goes on replicating, but must not lead: it cannot answer. Nothing is
+    /// handed over while members change, and a new one that needs a copy from here would have that
+    /// go on.
     private void handOverDamaged(long nowNanos) {
         for (Replica replica : replicas.all()) {
-            if (replica.quarantine().isPresent()) {
-                handOvers
-                        .successor(replica)
-                        .ifPresent(to -> transfer(replica.partition(), to, nowNanos));
+            PartitionId partition = replica.partition();
+            Optional<ReplicaId> successor =
+                    replica.quarantine().isPresent()
+                            ? handOvers.successor(replica)
+                            : Optional.empty();
+            if (successor.isPresent()
+                    && work.isUnderWay(partition)
+                    && handOvers.hasPaused(partition, nowNanos)) {
+                LOG.info("partition {}: a damaged leader gives up what is under way", partition);
+                replica.log().resign();
+            } else {
+                successor.ifPresent(to -> transfer(partition, to, nowNanos));
             }
         }
     }

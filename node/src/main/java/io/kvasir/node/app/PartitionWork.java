@@ -47,6 +47,10 @@ final class PartitionWork {
         }
     }
 
+    boolean isUnderWay(PartitionId partition) {
+        return underWay.containsKey(partition);
+    }
+
     void forgetDone() {
         underWay.values().removeIf(CompletableFuture::isDone);
     }

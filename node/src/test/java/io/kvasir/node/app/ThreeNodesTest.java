@@ -419,6 +419,25 @@ class ThreeNodesTest {
         assertAllFound("kept", 50);
     }
 
+    /// Found by `kvasir verify`: the leader waited for a minute for a new member that could not
+    /// have a copy of it, and answered nobody meanwhile.
+    @Test
+    void aLeaderWhoseDamageANewMemberFindsGivesUpAtOnce() throws IOException {
+        for (int i = 0; i < 50; i++) {
+            nodes.write(PARTITION, put("k" + i, "kept"));
+        }
+        String leader = nodes.leader(PARTITION);
+        nodes.replicaOf(leader, PARTITION).store().flush().join();
+        nodes.damageTables(leader);
+        nodes.start("n4");
+        nodes.assign(PARTITION, "n1", "n2", "n3", "n4");
+        await().atMost(Duration.ofSeconds(40))
+                .until(() ->
+                        nodes.leaderNow(PARTITION).filter(now -> !now.equals(leader)).isPresent());
+        nodes.awaitCaughtUp(PARTITION, "n4");
+        assertAllFound("kept", 50);
+    }
+
     @Test
     void aDroppedKeyspaceRefusesWhoStillAsksForIt() {
         nodes.write(PARTITION, put("a", "1"));

@@ -232,6 +232,11 @@ final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public void resign() {
+        orders.stepDown();
+    }
+
+    @Override
     public void campaign() {
         RaftServer.Division running = division;
         if (running != null && !stopped) {

@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
@@ -9,7 +10,9 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +38,13 @@ final class SnapshotInstaller {
     private final ReplicationMetrics metrics;
     private final Set<Thread> running = ConcurrentHashMap.newKeySet();
     private final ConcurrentHashMap<GroupId, Integer> failures = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<GroupId, Source> sources = new ConcurrentHashMap<>();
     private volatile boolean closed;
+
+    /// Whom a copy comes from.
+    ///
+    /// @param replaced another one leads the group
+    private record Source(Member leader, CountDownLatch replaced) {}
 
     SnapshotInstaller(
             int installsMax, Duration pause, FatalHandler fatal, ReplicationMetrics metrics) {
@@ -47,22 +56,24 @@ final class SnapshotInstaller {
 
     CompletableFuture<TermIndex> install(Target target, Member source, LogPosition atLeast) {
         CompletableFuture<TermIndex> done = new CompletableFuture<>();
+        Source from = new Source(source, new CountDownLatch(1));
+        sources.put(target.group(), from);
         Thread.Builder builder = Thread.ofPlatform().daemon().name("install-" + target.group());
-        Thread thread = builder.unstarted(() -> run(target, source, atLeast, done));
+        Thread thread = builder.unstarted(() -> run(target, from, atLeast, done));
         running.add(thread);
         thread.start();
         return done;
     }
 
     private void run(
-            Target target, Member source, LogPosition atLeast, CompletableFuture<TermIndex> done) {
+            Target target, Source from, LogPosition atLeast, CompletableFuture<TermIndex> done) {
         try {
             if (closed) {
                 throw new InterruptedException("closed");
             }
-            done.complete(pull(target, source, atLeast));
+            done.complete(pull(target, from.leader(), atLeast));
         } catch (IOException e) {
-            rest(target.group(), e);
+            rest(target.group(), from, e);
             done.completeExceptionally(e);
         } catch (InterruptedException e) {
             done.completeExceptionally(e);
@@ -77,6 +88,15 @@ final class SnapshotInstaller {
             }
         } finally {
             running.remove(Thread.currentThread());
+            sources.remove(target.group(), from);
+        }
+    }
+
+    /// What one leader could not give another one may have: it is asked without a pause.
+    void leads(GroupId group, ReplicaId leader) {
+        Source source = sources.get(group);
+        if (source != null && !source.leader().replica().equals(leader)) {
+            source.replaced().countDown();
         }
     }
 
@@ -98,12 +118,14 @@ final class SnapshotInstaller {
         }
     }
 
-    private void rest(GroupId group, IOException cause) {
+    private void rest(GroupId group, Source from, IOException cause) {
         int failed = failures.merge(group, 1, Integer::sum);
         Duration rest = pause.multipliedBy(1L << Math.min(failed - 1, PAUSE_DOUBLINGS_MAX));
         LOG.warn("{}: pulling a copy failed {} times; again in {}", group, failed, rest, cause);
         try {
-            Thread.sleep(rest);
+            if (from.replaced().await(rest.toNanos(), TimeUnit.NANOSECONDS)) {
+                failures.remove(group);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

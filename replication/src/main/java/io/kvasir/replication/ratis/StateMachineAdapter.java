@@ -1,6 +1,7 @@
 package io.kvasir.replication.ratis;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
@@ -394,7 +395,9 @@ final class StateMachineAdapter extends BaseStateMachine
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
         RaftServer.Division own = division;
         if (own != null) {
-            leadership.known(own.getInfo().getCurrentTerm(), RatisNames.replica(leader));
+            ReplicaId known = RatisNames.replica(leader);
+            leadership.known(own.getInfo().getCurrentTerm(), known);
+            installer.leads(group, known);
         }
     }
 

@@ -10,8 +10,10 @@ import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicationMetrics;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -50,5 +52,34 @@ final class SnapshotInstallerTest {
         installer.close();
         assertThat(asked).hasSize(1);
         assertThat(ended).hasSize(1);
+    }
+
+    /// Found by `kvasir verify`: the first leader's data was damaged, and the next one was not
+    /// asked for half a minute.
+    @Test
+    void anotherLeaderIsAskedWithoutAPause() {
+        GroupId group = new GroupId(7);
+        SnapshotInstaller installer =
+                new SnapshotInstaller(
+                        2, Duration.ofHours(1), (message, cause) -> {}, ReplicationMetrics.NONE);
+        SnapshotInstaller.Target refused =
+                new SnapshotInstaller.Target() {
+                    @Override
+                    public GroupId group() {
+                        return group;
+                    }
+
+                    @Override
+                    public LogPosition install(Member source, LogPosition atLeast)
+                            throws IOException {
+                        throw new IOException("the replica is damaged");
+                    }
+                };
+        CompletableFuture<?> copy = installer.install(refused, SOURCE, LogPosition.NONE);
+        installer.leads(group, SOURCE.replica());
+        assertThat(copy).isNotDone();
+        installer.leads(group, new ReplicaId(new NodeId("n2"), new StorageId("b")));
+        assertThat(copy).failsWithin(Duration.ofSeconds(30));
+        installer.close();
     }
 }
