@@ -64,6 +64,29 @@ public final class Wholeness {
         return Optional.empty();
     }
 
+    /// Whether every partition would keep a majority that serves if a node lost its disk now.
+    ///
+    /// @param node its name
+    /// @param entriesBehindMax see `lacks`
+    public static boolean bearsLossOf(
+            String node, DescribeClusterResponse cluster, long entriesBehindMax) {
+        return cluster.getPartitionsList().stream()
+                .allMatch(partition ->
+                        2 * soundBesides(node, partition, entriesBehindMax)
+                                > partition.getPartition().getReplicasCount());
+    }
+
+    private static long soundBesides(
+            String node, PartitionStatus partition, long entriesBehindMax) {
+        long least = partition.getAppliedIndex() - entriesBehindMax;
+        return partition.getPartition().getReplicasList().stream()
+                .filter(replica -> !replica.startsWith(node + "."))
+                .filter(replica ->
+                        partition.getReplicasList().stream()
+                                .anyMatch(status -> serves(status, replica, least)))
+                .count();
+    }
+
     private static boolean serves(ReplicaStatus status, String replica, long least) {
         return status.getReplica().equals(replica)
                 && (status.getRole().equals("LEADER") || status.getRole().equals("FOLLOWER"))

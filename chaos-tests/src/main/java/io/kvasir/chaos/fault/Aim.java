@@ -2,6 +2,7 @@ package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.Wholeness;
 import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.proto.v1.PartitionStatus;
 import java.util.ArrayList;
@@ -19,6 +20,14 @@ final class Aim {
         this.cluster = cluster;
         this.watch = watch;
         this.dice = dice;
+    }
+
+    /// Whether the cluster keeps all it has if this node's disk is emptied.
+    boolean canLose(ServerProcess node) {
+        return watch.now()
+                .filter(now ->
+                        Wholeness.bearsLossOf(node.name(), now, FaultDriver.ENTRIES_BEHIND_MAX))
+                .isPresent();
     }
 
     /// The node that leads a partition drawn at random; any node where none is known to lead.

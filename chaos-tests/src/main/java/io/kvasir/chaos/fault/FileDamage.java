@@ -1,18 +1,21 @@
 package io.kvasir.chaos.fault;
 
 import io.kvasir.cli.local.FolderContent;
+import io.kvasir.model.Bytes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// Damage to files of a node that does not run.
+/// Damage to files of a node that does not run, one kind of which stays unnoticed until somebody
+/// reads them.
 final class FileDamage {
     enum Kind {
         TORN_LOG,
@@ -24,7 +27,17 @@ final class FileDamage {
 
     private static final int CUT_BYTES_MAX = 200;
 
+    /// Of a file around a flipped bit, by which it is known again.
+    private static final int AROUND_BYTES = 64;
+
     private final RandomGenerator dice;
+
+    /// Bits that were flipped in tables.
+    private final List<Flip> flips = new ArrayList<>();
+
+    /// @param around what the file has from there on
+    /// @param whole what it had before
+    private record Flip(Path file, long from, Bytes around, Bytes whole) {}
 
     FileDamage(RandomGenerator dice) {
         this.dice = dice;
@@ -68,10 +81,39 @@ final class FileDamage {
             long at = dice.nextLong(written);
             open.seek(at);
             int before = open.read();
+            long from = Math.max(0, at - AROUND_BYTES);
+            Bytes whole = read(open, from);
             open.seek(at);
             open.write(before ^ (1 << dice.nextInt(Byte.SIZE)));
+            if (kind == Kind.FLIPPED_TABLE) {
+                flips.add(new Flip(file, from, read(open, from), whole));
+            }
             return name + ": a bit flipped in byte " + at + " of " + written;
         }
+    }
+
+    /// Takes back what was done to tables that are still there. Nobody may have read them yet:
+    /// damage to another replica would find this one damaged too.
+    void mendTables() throws IOException {
+        for (Flip flip : flips) {
+            if (!Files.exists(flip.file())) {
+                continue;
+            }
+            try (RandomAccessFile open = new RandomAccessFile(flip.file().toFile(), "rw")) {
+                if (read(open, flip.from()).equals(flip.around())) {
+                    open.seek(flip.from());
+                    open.write(flip.whole().array());
+                }
+            }
+        }
+        flips.clear();
+    }
+
+    private static Bytes read(RandomAccessFile file, long from) throws IOException {
+        byte[] bytes = new byte[Math.clamp(file.length() - from, 0, 2 * AROUND_BYTES)];
+        file.seek(from);
+        file.readFully(bytes);
+        return Bytes.ofOwned(bytes);
     }
 
     /// Up to the last byte that is not 0: a log's file is longer than what is in it.

@@ -99,6 +99,7 @@ final class ProcessFaults {
                 node.name(),
                 Duration.ofMillis(dice.nextLong(DOWN_MILLIS_MIN)),
                 () -> {
+                    damage.mendTables();
                     node.kill();
                     cluster.wipe(node);
                     return "";
@@ -113,6 +114,7 @@ final class ProcessFaults {
                 node.name(),
                 Duration.ofMillis(dice.nextLong(DOWN_MILLIS_MIN)),
                 () -> {
+                    damage.mendTables();
                     node.kill();
                     cluster.wipe(node);
                     started(List.of(node));
@@ -152,6 +154,7 @@ final class ProcessFaults {
                 node.name(),
                 Duration.ofMillis(dice.nextLong(DOWN_MILLIS_MIN)),
                 () -> {
+                    damage.mendTables();
                     node.kill();
                     return damage.inflict(kind, cluster.data(node));
                 },
@@ -159,7 +162,7 @@ final class ProcessFaults {
     }
 
     /// @throws IllegalStateException where it does not recover; it has an empty disk then, so that
-    ///   the run can go on
+    ///   the run can go on, unless it may be needed
     private String recovered(ServerProcess node) throws IOException {
         String failure;
         try {
@@ -172,6 +175,9 @@ final class ProcessFaults {
             failure = lacks.get();
         } catch (IllegalStateException e) {
             failure = String.valueOf(e.getMessage());
+        }
+        if (!aim.canLose(node)) {
+            throw new IllegalStateException("the node did not recover: " + failure);
         }
         node.kill();
         cluster.wipe(node);

@@ -81,6 +81,28 @@ class FileDamageTest {
                 .isEqualTo("there was no file to damage");
     }
 
+    @Test
+    void aTableIsMendedWhereItIsStillTheSame() throws IOException {
+        Path table = folder.resolve("000007.sst");
+        byte[] whole = new byte[WRITTEN];
+        new java.util.Random(1).nextBytes(whole);
+        FileDamage damage = new FileDamage(new java.util.Random(1));
+        Files.write(table, whole);
+        damage.inflict(FileDamage.Kind.FLIPPED_TABLE, folder);
+        assertThat(Files.readAllBytes(table)).isNotEqualTo(whole);
+        damage.mendTables();
+        assertThat(table).hasBinaryContent(whole);
+
+        damage.inflict(FileDamage.Kind.FLIPPED_TABLE, folder);
+        byte[] other = new byte[WRITTEN / 2];
+        Files.write(table, other);
+        damage.mendTables();
+        assertThat(table).hasBinaryContent(other);
+        Files.delete(table);
+        damage.mendTables();
+        assertThat(table).doesNotExist();
+    }
+
     /// Longer than what was written to it, as a preallocated one is.
     private Path log() throws IOException {
         byte[] bytes = new byte[4 * WRITTEN];

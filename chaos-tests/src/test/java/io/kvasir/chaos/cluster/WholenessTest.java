@@ -1,0 +1,46 @@
+package io.kvasir.chaos.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvasir.proto.v1.DescribeClusterResponse;
+import io.kvasir.proto.v1.PartitionStatus;
+import io.kvasir.proto.v1.ReplicaStatus;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WholenessTest {
+    private static final long APPLIED = 1000;
+
+    /// @param held replicas that the partition has
+    /// @param following those that have applied all of it
+    private static DescribeClusterResponse cluster(List<String> held, List<String> following) {
+        PartitionStatus.Builder partition = PartitionStatus.newBuilder().setAppliedIndex(APPLIED);
+        partition.getPartitionBuilder().addAllReplicas(held);
+        for (String replica : held) {
+            partition.addReplicas(
+                    ReplicaStatus.newBuilder()
+                            .setReplica(replica)
+                            .setRole("FOLLOWER")
+                            .setAppliedIndex(following.contains(replica) ? APPLIED : 1));
+        }
+        return DescribeClusterResponse.newBuilder().addPartitions(partition).build();
+    }
+
+    @Test
+    void aDiskCanBeLostWhereTwoOthersHaveAllOfIt() {
+        List<String> held = List.of("n1.a", "n2.b", "n3.c");
+        assertThat(Wholeness.bearsLossOf("n1", cluster(held, List.of("n2.b", "n3.c")), 10))
+                .isTrue();
+        assertThat(Wholeness.bearsLossOf("n1", cluster(held, List.of("n1.a", "n3.c")), 10))
+                .isFalse();
+    }
+
+    /// Found by an hour of faults: the harness emptied the disk of one of two replicas that were
+    /// left, and nobody could lead any more.
+    @Test
+    void noneOfTwoCanBeLost() {
+        List<String> held = List.of("n2.b", "n3.c");
+        assertThat(Wholeness.bearsLossOf("n2", cluster(held, held), 10)).isFalse();
+        assertThat(Wholeness.bearsLossOf("n1", cluster(held, held), 10)).isTrue();
+    }
+}
