@@ -94,6 +94,12 @@ final class FollowerTap implements LeaderState {
         return contactNanos;
     }
 
+    /// The follower answered a call to install, as one who knows of no later leader. It may answer
+    /// nothing else for as long as it installs.
+    void installAnswered() {
+        contactNanos = System.nanoTime();
+    }
+
     long matchIndex() {
         return follower.getMatchIndex();
     }
