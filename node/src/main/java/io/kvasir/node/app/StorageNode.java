@@ -49,6 +49,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -67,6 +68,7 @@ public final class StorageNode implements AutoCloseable {
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int PROPOSER_THREADS = Math.max(2, CORES);
     private static final int READ_THREADS = Math.max(4, 2 * CORES);
+    private static final Duration REPORT_PATIENCE = Duration.ofSeconds(5);
     private static final Duration TOKEN_SWEEPS = Duration.ofSeconds(10);
     private static final Duration EXPIRY_SWEEPS = Duration.ofSeconds(1);
     private static final Duration COUNT_SWEEPS = Duration.ofSeconds(1);
@@ -98,6 +100,10 @@ public final class StorageNode implements AutoCloseable {
     private final @Nullable ControlPlaneLink controlPlane;
     private final MergeSteps mergeSteps;
     private final MoveSteps moveSteps;
+
+    /// Done when a control plane has answered, or could not be asked.
+    private final CountDownLatch reported = new CountDownLatch(1);
+
     private volatile @Nullable ScheduledExecutorService heartbeats;
     private volatile boolean closing;
     private volatile boolean leaving;
@@ -189,6 +195,8 @@ public final class StorageNode implements AutoCloseable {
                     config.controlPlanes().isEmpty()
                             ? null
                             : parts.add(new ControlPlaneLink(config.controlPlanes()));
+            startHeartbeats();
+            awaitFirstReport();
             startLoops();
             rpc.setServing(true);
             LOG.info(
@@ -359,9 +367,23 @@ public final class StorageNode implements AutoCloseable {
         every(samples, EXPIRY_SWEEPS, replicas::sweepExpired);
         every(loop("count-"), COUNT_SWEEPS, replicas::sweepCounts);
         every(loop("index-"), INDEX_SWEEPS, indexes::sweep);
+    }
+
+    private void startHeartbeats() {
         ScheduledExecutorService beats = loop("heartbeat-");
         heartbeats = beats;
         every(beats, config.timing().heartbeat(), this::heartbeat);
+    }
+
+    /// The answer has the cluster's time. Before it, this machine's clock would date what is
+    /// written, and if that is a day ahead, all that is written behind it. Without a control plane
+    /// the node serves all the same.
+    private void awaitFirstReport() {
+        try {
+            var _ = reported.await(REPORT_PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private ScheduledExecutorService loop(String name) {
@@ -405,6 +427,7 @@ public final class StorageNode implements AutoCloseable {
             long askedNanos = System.nanoTime();
             controlPlane.report(report()).ifPresent(answer -> assign(answer, askedNanos));
         }
+        reported.countDown();
         orders.round(System.nanoTime());
     }
 
