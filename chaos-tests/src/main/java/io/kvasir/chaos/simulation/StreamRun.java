@@ -20,6 +20,7 @@ import io.kvasir.node.partition.TableStreams;
 import io.kvasir.node.partition.WriteCommand;
 import io.kvasir.node.partition.WriteCommand.Change;
 import io.kvasir.node.partition.WriteCommand.ReturnedAttributes;
+import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
@@ -30,6 +31,8 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.replication.Member;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
+import io.kvasir.testkit.simulation.Simulation;
+import io.kvasir.testkit.simulation.VirtualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +61,8 @@ public final class StreamRun {
     /// What changes are kept beyond their retention, and the step in which they go.
     private static final Duration TRIMMED = Duration.ofMinutes(26);
 
+    private static final Duration AHEAD = Duration.ofDays(2);
+
     private final SimulatedNodes nodes;
     private final SimulatedMerges merges;
     private final RandomGenerator random;
@@ -67,6 +72,9 @@ public final class StreamRun {
     private int children;
     private boolean stopped;
 
+    /// Of what dates changes, before what makes them old.
+    private long aheadMs;
+
     public StreamRun(Seed seed) {
         this(seed, true);
     }
@@ -75,7 +83,21 @@ public final class StreamRun {
     ///   to be noticed
     StreamRun(Seed seed, boolean inTime) {
         this.inTime = inTime;
-        nodes = new SimulatedNodes(seed, PartitionRun.ROUGH, true, "a", "b", "c");
+        Simulation simulation = new Simulation(seed);
+        VirtualClock clock = simulation.clock();
+        nodes =
+                new SimulatedNodes(
+                        simulation,
+                        PartitionRun.ROUGH,
+                        true,
+                        _ ->
+                                new ProposerClock(
+                                        simulation::nanoTime,
+                                        () -> clock.millis() + aheadMs,
+                                        () -> clock.instant().getEpochSecond()),
+                        "a",
+                        "b",
+                        "c");
         merges = new SimulatedMerges(nodes);
         random = seed.random("stream");
         for (int i = 0; i < READERS; i++) {
@@ -128,6 +150,15 @@ public final class StreamRun {
 
     Kept playUntilTrimmed() {
         retentionHours = 0;
+        return written(Duration.ZERO);
+    }
+
+    /// The same, but that they are old only by what dates changes, which is wrong by then.
+    Kept playWithClocksAhead() {
+        return written(AHEAD);
+    }
+
+    private Kept written(Duration ahead) {
         every(SWEEPS, this::sweep);
         setRules();
         nextWrite();
@@ -135,6 +166,7 @@ public final class StreamRun {
         stopped = true;
         nodes.simulation.runFor(PATIENCE);
         List<Integer> before = recorded();
+        aheadMs = ahead.toMillis();
         nodes.simulation.runFor(TRIMMED);
         return new Kept(before, recorded());
     }

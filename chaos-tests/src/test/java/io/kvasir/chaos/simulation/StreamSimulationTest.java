@@ -32,6 +32,13 @@ class StreamSimulationTest {
         assertThat(kept.after()).containsExactly(1, 1, 1);
     }
 
+    @Test
+    void aClockThatIsAheadMakesNoChangeOld() {
+        StreamRun.Kept kept = new StreamRun(new Seed(1)).playWithClocksAhead();
+        assertThat(kept.before()).allMatch(count -> count > 10);
+        assertThat(kept.after()).isEqualTo(kept.before());
+    }
+
     /// One in which partitions merge, too.
     @Test
     void theSameSeedGivesTheSameRun() {

@@ -59,8 +59,9 @@ public final class ClusterClock {
         return word == null || word.isKept() ? wallMillis.getAsLong() : word.at(nanos.getAsLong());
     }
 
-    /// By which items expire, in seconds since 1970: the lesser of the cluster's time and of this
-    /// machine's clock, for what is deleted does not come back. 0: not known.
+    /// By which items expire and changes grow old, in seconds since 1970: the lesser of the
+    /// cluster's time and of this machine's clock, for what is deleted does not come back. 0: not
+    /// known.
     public long expirySeconds() {
         long own = wallMillis.getAsLong();
         Word word = last;

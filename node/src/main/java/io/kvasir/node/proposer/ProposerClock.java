@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 ///
 /// @param nanos monotonic, for deadlines and what a leader remembers
 /// @param wallMillis the cluster's time: for versions, and where a leader's own time begins
-/// @param expirySeconds by which items expire, since 1970; 0: not known
+/// @param expirySeconds by which items expire and changes grow old, since 1970; 0: not known
 public record ProposerClock(
         LongSupplier nanos, LongSupplier wallMillis, LongSupplier expirySeconds) {
     /// Items expire by the wall clock.

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -361,7 +362,8 @@ public final class Replicas {
     /// Blocks on the disk.
     public void sweepStrays() {
         sweep(replica -> true, StraySweeps::sweep);
-        long nowMs = clock.wallMillis().getAsLong();
+        // As items expire: what a clock that is ahead takes for old does not come back.
+        long nowMs = TimeUnit.SECONDS.toMillis(clock.expirySeconds().getAsLong());
         sweep(
                 replica -> replica.leadership().ready(),
                 replica -> streamTrims.sweep(replica, nowMs));

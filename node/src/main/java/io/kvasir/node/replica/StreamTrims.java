@@ -25,7 +25,7 @@ final class StreamTrims {
         horizons.keySet().removeIf(place -> place.partition.equals(partition));
     }
 
-    /// @param nowMs the cluster's time
+    /// @param nowMs no later than the cluster's time; 0: not known
     void sweep(Replica leader, long nowMs) {
         leader.state()
                 .tables()
