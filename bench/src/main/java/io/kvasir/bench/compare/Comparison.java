@@ -77,9 +77,9 @@ final class Comparison {
     List<Result> run() throws Exception {
         try {
             startAll();
-            for (Workload workload : plan.workloads()) {
-                for (int concurrency : plan.concurrencies()) {
-                    for (int round = 0; round < plan.rounds(); round++) {
+            for (int round = 0; round < plan.rounds(); round++) {
+                for (Workload workload : plan.workloads()) {
+                    for (int concurrency : plan.concurrencies()) {
                         for (List<Target> cluster : clusters()) {
                             measure(cluster, workload, concurrency);
                         }

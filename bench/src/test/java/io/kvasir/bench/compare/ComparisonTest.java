@@ -137,32 +137,11 @@ class ComparisonTest {
                         new Door("first", shared, servers),
                         new Door("second", shared, servers),
                         new Door("alone", own, servers));
-        Plan plan =
-                new Plan(
-                        List.of(Workload.WRITE, Workload.TRANSACT_4),
-                        List.of(2),
-                        0,
-                        new Dataset(10, 10, 0, 0),
-                        Freshness.EVENTUAL,
-                        TURN.multipliedBy(2),
-                        1,
-                        0);
         List<String> told = Collections.synchronizedList(new ArrayList<>());
 
-        List<Result> results =
-                new Comparison(
-                                plan,
-                                targets,
-                                1,
-                                TURN,
-                                RandomGeneratorFactory.<SplittableGenerator>of("L64X128MixRandom")
-                                        .create(7),
-                                told::add)
-                        .run();
+        List<Result> results = compare(targets, TURN.multipliedBy(2), 1, told);
 
-        assertThat(told)
-                .filteredOn(line -> line.contains(" callers "))
-                .extracting(line -> String.join(" ", line.split(" +", 3)).replaceAll(" \\d.*", ""))
+        assertThat(measured(told))
                 .containsExactly(
                         "first write",
                         "second write",
@@ -186,5 +165,49 @@ class ComparisonTest {
                         "transact-4 alone 1");
         assertThat(results).allSatisfy(each -> assertThat(each.total().errors()).isZero());
         assertThat(servers).allSatisfy(server -> assertThat(server.pids()).isEmpty());
+    }
+
+    /// Servers become faster for minutes: a workload that was measured first would look dear.
+    @Test
+    void eachRoundGoesOverAllWorkloads() throws Exception {
+        Server server = new Server("server");
+        List<String> told = Collections.synchronizedList(new ArrayList<>());
+
+        compare(List.of(new Door("one", server, servers)), TURN.multipliedBy(2), 2, told);
+
+        assertThat(measured(told))
+                .containsExactly("one write", "one transact-4", "one write", "one transact-4");
+    }
+
+    private static List<Result> compare(
+            List<Target> targets, Duration measured, int rounds, List<String> told)
+            throws Exception {
+        Plan plan =
+                new Plan(
+                        List.of(Workload.WRITE, Workload.TRANSACT_4),
+                        List.of(2),
+                        0,
+                        new Dataset(10, 10, 0, 0),
+                        Freshness.EVENTUAL,
+                        measured,
+                        rounds,
+                        0);
+        return new Comparison(
+                        plan,
+                        targets,
+                        1,
+                        TURN,
+                        RandomGeneratorFactory.<SplittableGenerator>of("L64X128MixRandom")
+                                .create(7),
+                        told::add)
+                .run();
+    }
+
+    /// Targets and workloads, in their order.
+    private static List<String> measured(List<String> told) {
+        return told.stream()
+                .filter(line -> line.contains(" callers "))
+                .map(line -> String.join(" ", line.split(" +", 3)).replaceAll(" \\d.*", ""))
+                .toList();
     }
 }
