@@ -1,6 +1,7 @@
 package io.kvasir.bench;
 
 import io.kvasir.bench.compare.CompareCommand;
+import io.kvasir.bench.compare.ExpiryCommand;
 import io.kvasir.bench.compare.GrowthCommand;
 import io.kvasir.bench.compare.RunCommand;
 import io.kvasir.bench.cost.CostCommand;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Command;
             RunCommand.class,
             GrowthCommand.class,
             CostCommand.class,
+            ExpiryCommand.class,
             EchoServerCommand.class
         })
 public final class BenchCommand {}

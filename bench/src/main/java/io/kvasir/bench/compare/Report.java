@@ -9,8 +9,8 @@ import java.util.Locale;
 
 /// Results as JSON for programs and as lines for people.
 final class Report {
-    private static final double P50 = 50;
-    private static final double P99 = 99;
+    static final double P50 = 50;
+    static final double P99 = 99;
     private static final double P999 = 99.9;
     private static final int WINDOWS_SHOWN_AS_ONE = 10;
     private static final double HUNDRED = 100;

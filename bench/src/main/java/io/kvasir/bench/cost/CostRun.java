@@ -3,11 +3,11 @@ package io.kvasir.bench.cost;
 import io.kvasir.bench.process.ServerCpu;
 import io.kvasir.bench.process.ServerUse;
 import io.kvasir.bench.servers.Compactions;
+import io.kvasir.bench.store.ItemBatches;
 import io.kvasir.cli.local.LocalCluster;
 import io.kvasir.cli.local.LocalLayout;
 import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.cli.local.ServerProcess.Role;
-import io.kvasir.client.BatchWrite;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
@@ -19,16 +19,11 @@ import io.kvasir.proto.v1.PartitionStatus;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// One cluster on loopback: at rest, filled, one node killed, all nodes restarted.
@@ -37,8 +32,6 @@ final class CostRun {
     private static final String KEY = "id";
     private static final int SERVERS = 3;
     private static final int ITEM_BYTES = 4096;
-    private static final int BATCH = 25;
-    private static final int WRITERS = 16;
     private static final int SETTLE_SECONDS = 10;
     private static final int REST_SECONDS = 20;
     private static final double MIB = 1 << 20;
@@ -155,23 +148,7 @@ final class CostRun {
         ServerUse before = ServerUse.of(pids(Role.NODE));
         long items = bytes / ITEM_BYTES;
         long start = System.nanoTime();
-        AtomicLong next = new AtomicLong();
-        try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<?>> running = new ArrayList<>();
-            for (int i = 0; i < WRITERS; i++) {
-                running.add(
-                        writers.submit(() -> {
-                            for (long from = next.getAndAdd(BATCH);
-                                    from < items;
-                                    from = next.getAndAdd(BATCH)) {
-                                put(client, from, Math.min(items, from + BATCH));
-                            }
-                        }));
-            }
-            for (Future<?> writer : running) {
-                writer.get();
-            }
-        }
+        new ItemBatches(client, TABLE, CostRun::item).put(items);
         double seconds = (System.nanoTime() - start) / 1e9;
         figure("filled_mib", rounded(bytes / MIB));
         figure("filled_mib_per_s", rounded(bytes / MIB / seconds));
@@ -180,20 +157,6 @@ final class CostRun {
         long written = ServerUse.of(pids(Role.NODE)).writtenBytes() - before.writtenBytes();
         // Each byte is stored three times, and would be written once each at the very least.
         figure("written_per_stored_byte", rounded((double) written / SERVERS / bytes));
-    }
-
-    private static void put(KvasirClient client, long from, long to) {
-        List<BatchWrite.Write> batch = new ArrayList<>();
-        for (long number = from; number < to; number++) {
-            batch.add(new BatchWrite.Put(TABLE, item(number)));
-        }
-        while (!batch.isEmpty()) {
-            List<BatchWrite.Write> left = new ArrayList<>();
-            for (var each : client.batchWrite(BatchWrite.of(batch)).unprocessed()) {
-                left.add(each.write());
-            }
-            batch = left;
-        }
     }
 
     private static Item item(long number) {

@@ -1,0 +1,74 @@
+package io.kvasir.bench.store;
+
+import io.kvasir.client.BatchWrite;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.model.item.Item;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+
+/// A loader that fills one of Kvasir's tables by batches, several at once.
+public final class ItemBatches {
+    private static final int BATCH = 25;
+    private static final int WRITERS = 16;
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private final KvasirClient client;
+    private final String table;
+    private final LongFunction<Item> item;
+
+    /// @param item by its number
+    public ItemBatches(KvasirClient client, String table, LongFunction<Item> item) {
+        this.client = client;
+        this.table = table;
+        this.item = item;
+    }
+
+    /// Returns when all of them are there.
+    ///
+    /// @param items how many, numbered from 0
+    public void put(long items) throws Exception {
+        AtomicLong next = new AtomicLong();
+        try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<?>> running = new ArrayList<>();
+            for (int i = 0; i < WRITERS; i++) {
+                running.add(
+                        writers.submit(() -> {
+                            for (long from = next.getAndAdd(BATCH);
+                                    from < items;
+                                    from = next.getAndAdd(BATCH)) {
+                                put(from, Math.min(items, from + BATCH));
+                            }
+                        }));
+            }
+            for (Future<?> writer : running) {
+                writer.get();
+            }
+        }
+    }
+
+    private void put(long from, long to) {
+        List<BatchWrite.Write> left = new ArrayList<>();
+        for (long number = from; number < to; number++) {
+            left.add(new BatchWrite.Put(table, item.apply(number)));
+        }
+        long start = System.nanoTime();
+        while (!left.isEmpty()) {
+            if (System.nanoTime() - start > PATIENCE.toNanos()) {
+                throw new IllegalStateException(
+                        "%d items of %s are not taken after %s"
+                                .formatted(left.size(), table, PATIENCE));
+            }
+            List<BatchWrite.Write> again = new ArrayList<>();
+            client.batchWrite(BatchWrite.of(left))
+                    .unprocessed()
+                    .forEach(each -> again.add(each.write()));
+            left = again;
+        }
+    }
+}
