@@ -23,8 +23,8 @@ public final class LoadOptions {
                     "write, read-strong, read-eventual, ycsb-a to ycsb-f, query-newest-20, counter,"
                             + " transact-4, update; with indexes: write-global-index,"
                             + " write-two-global-indexes, write-local-index, update-keys-only-index,"
-                            + " index-lag; with streams: write-stream-of-keys, write-stream-of-images;"
-                            + " several give several results (default: write).")
+                            + " index-lag; with streams: write-stream-of-keys, write-stream-of-images,"
+                            + " stream-lag; several give several results (default: write).")
     private List<String> workloads = List.of();
 
     @Option(

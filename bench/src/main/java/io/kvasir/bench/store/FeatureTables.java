@@ -24,10 +24,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 
 /// Kvasir's tables with features: one for each, made when it is first used, so that other
 /// measurements have none beside them.
-final class FeatureTables {
+final class FeatureTables implements AutoCloseable {
     private static final String KEY = "k";
     private static final String PLACE = "p";
     private static final String VALUE = "v";
@@ -65,6 +66,7 @@ final class FeatureTables {
 
     private final KvasirClient client;
     private final Set<Feature> made = ConcurrentHashMap.newKeySet();
+    private final ConcurrentMap<String, AwaitedChanges> readers = new ConcurrentHashMap<>();
 
     FeatureTables(KvasirClient client) {
         this.client = client;
@@ -83,6 +85,11 @@ final class FeatureTables {
                 client.put(PutItem.into(table, item(key, place, value)));
                 awaitShown(table, key, place);
             }
+            case Operation.PutUntilRead(long key, long place, Bytes value) ->
+                    readers.computeIfAbsent(table, name -> new AwaitedChanges(client, name))
+                            .perform(
+                                    key(operation.feature(), key),
+                                    () -> client.put(PutItem.into(table, item(key, place, value))));
         }
     }
 
@@ -158,5 +165,10 @@ final class FeatureTables {
                 throw new IllegalStateException(e);
             }
         }
+    }
+
+    @Override
+    public void close() {
+        readers.values().forEach(AwaitedChanges::close);
     }
 }

@@ -121,6 +121,7 @@ public final class KvasirStore implements Store {
 
     @Override
     public void close() {
+        features.close();
         client.close();
     }
 

@@ -58,4 +58,12 @@ public sealed interface Operation {
             return Feature.GLOBAL_INDEX;
         }
     }
+
+    /// Makes a new item, and is done when a reader of the table's stream has it.
+    record PutUntilRead(long key, long place, Bytes value) implements Featured {
+        @Override
+        public Feature feature() {
+            return Feature.STREAM_OF_KEYS;
+        }
+    }
 }

@@ -74,6 +74,9 @@ public final class Operations {
             case INDEX_LAG ->
                     new Operation.PutUntilShown(
                             count.getAndIncrement(), newPlace.getAndIncrement(), values.next(dice));
+            case STREAM_LAG ->
+                    new Operation.PutUntilRead(
+                            count.getAndIncrement(), newPlace.getAndIncrement(), values.next(dice));
         };
     }
 

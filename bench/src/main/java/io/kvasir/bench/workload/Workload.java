@@ -42,7 +42,9 @@ public enum Workload {
     /// The same, of a table whose index does not show that attribute.
     UPDATE_KEYS_ONLY_INDEX(Feature.KEYS_ONLY_INDEX),
     /// New items, each until a global index shows it.
-    INDEX_LAG(Feature.GLOBAL_INDEX);
+    INDEX_LAG(Feature.GLOBAL_INDEX),
+    /// New items, each until a reader of the table's stream has it.
+    STREAM_LAG(Feature.STREAM_OF_KEYS);
 
     private final Feature feature;
 

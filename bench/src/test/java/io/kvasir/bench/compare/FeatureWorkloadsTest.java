@@ -36,11 +36,12 @@ class FeatureWorkloadsTest {
                             "run",
                             "--endpoint=" + cluster.endpoint(),
                             "--workload=" + String.join(",", workloads),
+                            "--rate=50",
+                            "--concurrency=2",
                             "--seconds=1",
                             "--rounds=1",
                             "--warm-up=1",
                             "--items=20",
-                            "--concurrency=2",
                             "--json");
 
             assertThat(status).as(command.errors()).isZero();
