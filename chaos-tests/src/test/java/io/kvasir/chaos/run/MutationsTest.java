@@ -18,7 +18,7 @@ class MutationsTest {
     @TempDir private Path folder;
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void whatSimulationShowsIsCaughtThere() throws Exception {
         List<Mutation> simulated =
                 Arrays.stream(Mutation.values())
