@@ -107,6 +107,7 @@ final class RocksOptions implements AutoCloseable {
                 new ColumnFamilyOptions()
                         .setTableFormatConfig(tables(bloom))
                         .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                        // A quarter less disk than LZ4 for a third more CPU of compactions.
                         .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
                         .setWriteBufferSize(Math.min(MEMTABLE_BYTES_MAX, writeBufferBytes / 2))
                         .setArenaBlockSize(MEMTABLE_BYTES_MIN)
