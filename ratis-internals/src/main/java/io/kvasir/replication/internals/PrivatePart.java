@@ -20,6 +20,8 @@ public enum PrivatePart {
     REPLICA_UPDATER("org.apache.ratis.server.impl.ServerState", "stateMachineUpdater"),
     /// Leader, follower or candidate, with the thread that each has.
     REPLICA_ROLE("org.apache.ratis.server.impl.RaftServerImpl", "role"),
+    /// Whether it has started, and votes.
+    REPLICA_LIFE("org.apache.ratis.server.impl.RaftServerImpl", "lifeCycle"),
     REPLICA_THREADS("org.apache.ratis.server.impl.RaftServerImpl", "serverExecutor"),
     /// What writes and syncs a log's files.
     LOG_WORKER("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "fileLogWorker"),

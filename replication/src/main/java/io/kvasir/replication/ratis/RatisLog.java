@@ -24,6 +24,7 @@ import org.apache.ratis.server.impl.LeaderLog;
 import org.apache.ratis.server.impl.SharedLogs;
 import org.apache.ratis.server.impl.SharedThreads;
 import org.apache.ratis.server.impl.SharedUpdater;
+import org.apache.ratis.server.impl.Suffrage;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -275,6 +276,7 @@ final class RatisLog implements ReplicatedLog {
         }
         fence.tick(nowNanos);
         pending.tick(nowNanos);
+        Suffrage.look(running, context.blocking());
         ElectionTimer.look(running, nowNanos, context.blocking());
         DivisionInfo info = running.getInfo();
         boolean leads = info.isLeader();

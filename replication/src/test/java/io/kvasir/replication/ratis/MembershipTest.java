@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,6 +140,44 @@ final class MembershipTest {
             await().atMost(TestCluster.LONG)
                     .until(() -> cluster.leader().log.status().members().size() == others.size());
         }
+    }
+
+    /// The new one counts from when it is in the logs of others, and one of the old is gone for
+    /// good: without its vote there would be no leader any more.
+    @Test
+    void aNewMemberVotesThoughItsLeaderEndedBeforeItToldItThatItHasCaughtUp() {
+        try (TestCluster cluster = TestCluster.of(3, root, TestCluster::patient)) {
+            cluster.write("one");
+            TestCluster.Node leader = cluster.leader();
+            TestCluster.Node follower = cluster.except(leader).getFirst();
+            cluster.except(leader).getLast().stop();
+            TestCluster.Node fourth = cluster.add("n4", "a");
+            fourth.create(List.of());
+            long term = leader.log.leadership().term();
+            cluster.lose(append ->
+                    append.getLeaderTerm() == term
+                            && makesMember(append)
+                            && RatisNames.peer(fourth.id)
+                                    .toByteString()
+                                    .equals(append.getServerRequest().getReplyId()));
+            CompletableFuture<MembershipResult> adding =
+                    leader.log.changeMembers(cluster.members());
+            await().atMost(TestCluster.LONG)
+                    .until(() -> isChanging(cluster, leader) && isChanging(cluster, follower));
+            leader.log.resign();
+
+            cluster.write("two");
+            cluster.awaitTexts(fourth, List.of("one", "two"));
+            assertThat(result(adding)).isInstanceOf(MembershipResult.NotDone.class);
+        }
+    }
+
+    /// Ratis may send the entry with the new members a moment before it notes that one has caught
+    /// up. If that arrived, the change would be over.
+    private static boolean makesMember(AppendEntriesRequestProto append) {
+        return !append.getInitializing()
+                || append.getEntriesList().stream()
+                        .anyMatch(entry -> entry.getConfigurationEntry().getOldPeersCount() > 0);
     }
 
     private static boolean isChanging(TestCluster cluster, TestCluster.Node node)

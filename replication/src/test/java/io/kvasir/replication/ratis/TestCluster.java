@@ -26,7 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
 /// Ratis servers in this process, each with one replica of one group, and wires that can be cut.
@@ -130,6 +132,7 @@ final class TestCluster implements AutoCloseable {
     private final Path root;
     private final UnaryOperator<RatisConfig> settings;
     private final ReplicationMetrics metrics;
+    private volatile Predicate<AppendEntriesRequestProto> lost = _ -> false;
 
     TestCluster(Path root, UnaryOperator<RatisConfig> settings, ReplicationMetrics metrics) {
         this.root = root;
@@ -140,13 +143,24 @@ final class TestCluster implements AutoCloseable {
         for (String point : List.of("appendEntries", "requestVote", "installSnapshot")) {
             CodeInjectionForTesting.put(
                     "RaftServerImpl." + point,
-                    (local, remote, _) -> {
-                        if (CUT.contains(remote + ">" + local)) {
+                    (local, remote, message) -> {
+                        if (CUT.contains(remote + ">" + local) || isLost(message)) {
                             throw new IllegalStateException("cut");
                         }
                         return false;
                     });
         }
+    }
+
+    private boolean isLost(Object... message) {
+        return message.length > 0
+                && message[message.length - 1] instanceof AppendEntriesRequestProto append
+                && lost.test(append);
+    }
+
+    /// From now on these never arrive.
+    void lose(Predicate<AppendEntriesRequestProto> appends) {
+        lost = appends;
     }
 
     /// For tests that need the same leader throughout: a machine that is busy for a moment must not
