@@ -4,6 +4,7 @@ import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.replication.FollowerProgress;
@@ -182,6 +183,10 @@ public final class Reconciler {
             actions.add(new Action.Unseal(partition, wanted.unseal().get()));
         }
         List<ReplicaId> members = status.members().stream().map(Member::replica).toList();
+        if (isMergeDue(wanted, held, members, status)) {
+            actions.add(new Action.Merge(partition, wanted.merge().orElseThrow()));
+            return;
+        }
         List<ReplicaId> next = nextMembers(members, wanted.members(), status);
         if (next != null) {
             actions.add(new Action.ChangeMembers(partition, next));
@@ -189,10 +194,6 @@ public final class Reconciler {
         }
         if (isSplitDue(wanted, held, members, status)) {
             actions.add(new Action.Split(partition, wanted.split().orElseThrow()));
-            return;
-        }
-        if (isMergeDue(wanted, held, members, status)) {
-            actions.add(new Action.Merge(partition, wanted.merge().orElseThrow()));
             return;
         }
         boolean leaving = !wanted.members().isEmpty() && !wanted.members().contains(self);
@@ -211,14 +212,16 @@ public final class Reconciler {
                 && allCaughtUp(members, status);
     }
 
-    /// The neighbour's clients wait while it is absorbed: nothing else may be in the way.
+    /// A merge begins where nothing else is in the way. One that has begun waits for no member,
+    /// since the neighbour may be sealed.
     private boolean isMergeDue(
             Desired wanted, Held held, List<ReplicaId> members, ReplicaStatus status) {
         return wanted.merge().isPresent()
                 && !wanted.merge().get().abandon()
                 && wanted.merge().get().epoch().equals(held.state().epoch())
-                && new TreeSet<>(members).equals(new TreeSet<>(wanted.members()))
-                && allCaughtUp(members, status);
+                && (held.state().merging().orElse(null) instanceof Merging.Absorbing
+                        || (new TreeSet<>(members).equals(new TreeSet<>(wanted.members()))
+                                && allCaughtUp(members, status)));
     }
 
     /// The membership one step nearer to the wanted one; null where there is no step to take now.

@@ -50,6 +50,17 @@ class MergeReconcilingTest {
     }
 
     @Test
+    void aLeaderGoesOnWithAMergeThoughTheOneWhoBeganItDoesNotFollow() {
+        MergeOrder order = order(false);
+        PartitionState state =
+                with(
+                        PartitionState.initial(LEFT, Epoch.FIRST, FIRST_HALF),
+                        Optional.of(new Merging.Absorbing(RIGHT, SECOND_HALF, 1, 0, 0)));
+        assertThat(plan(left(order), state, leading(10_000, 10)))
+                .containsExactly(new Action.Merge(LEFT, order));
+    }
+
+    @Test
     void aLeaderGivesUpThoughMembersDoNotFollow() {
         MergeOrder order = order(true);
         PartitionState state = PartitionState.initial(LEFT, Epoch.FIRST, FIRST_HALF);
@@ -133,7 +144,10 @@ class MergeReconcilingTest {
     }
 
     private static PartitionState state(Optional<Merging> merging) {
-        PartitionState initial = PartitionState.initial(RIGHT, Epoch.FIRST, SECOND_HALF);
+        return with(PartitionState.initial(RIGHT, Epoch.FIRST, SECOND_HALF), merging);
+    }
+
+    private static PartitionState with(PartitionState initial, Optional<Merging> merging) {
         return new PartitionState(
                 initial.descriptor(),
                 initial.progress(),
