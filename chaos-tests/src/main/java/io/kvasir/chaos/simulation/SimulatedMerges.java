@@ -9,9 +9,9 @@ import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.Merging.Sealed;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.proposer.SystemCommand;
+import io.kvasir.node.replica.AbsorbedRecords;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.store.Mutation;
-import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
 import java.util.ArrayList;
@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -78,22 +79,16 @@ final class SimulatedMerges {
         int at = random.nextInt(serving.size() - 1);
         Replica left = serving.get(at);
         Replica right = serving.get(at + 1);
-        boolean mayMerge =
-                Objects.equals(left.state().range().end(), right.state().range().start())
-                        && left.state().merging().isEmpty()
-                        && right.state().merging().isEmpty()
-                        && !neighbours.containsKey(left.partition())
-                        && !mayAbsorb(right.partition());
-        if (mayMerge) {
-            Epoch epoch = left.state().epoch();
-            Epoch sealed = right.state().epoch();
-            Sealed seal = new Sealed(left.partition(), epoch);
-            neighbours.put(right.partition(), new Neighbour(right.state().range(), seal));
-            submit(
-                    right,
-                    SystemCommand.fence((state, _, _) -> Merges.seal(state, sealed, seal)),
-                    () -> absorb(left, right, epoch, seal));
+        if (left.state().merging().isEmpty() && mayMerge(left, right)) {
+            new Attempt(left, right).begin();
         }
+    }
+
+    private boolean mayMerge(Replica left, Replica right) {
+        return Objects.equals(left.state().range().end(), right.state().range().start())
+                && right.state().merging().isEmpty()
+                && !neighbours.containsKey(left.partition())
+                && !mayAbsorb(right.partition());
     }
 
     /// Who is to absorb another must not be sealed itself: it could not say that it does not.
@@ -114,41 +109,82 @@ final class SimulatedMerges {
                 });
     }
 
-    private void absorb(Replica left, Replica right, Epoch epoch, Sealed seal) {
-        if (!right.state().merging().equals(Optional.of(seal))) {
-            return;
+    /// The steps of `MergeWork`, none of which waits.
+    private final class Attempt {
+        private final long number = ++attempts;
+        private final Replica left;
+        private final Replica right;
+        private final PartitionState ordered;
+        private final Sealed seal;
+        private final List<Mutation> missing = new ArrayList<>();
+        private final AbsorbedRecords difference;
+        private long records;
+
+        Attempt(Replica left, Replica right) {
+            this.left = left;
+            this.right = right;
+            ordered = right.state();
+            seal = new Sealed(left.partition(), left.state().epoch());
+            difference = new AbsorbedRecords(ordered.range(), seal, left.store(), missing::addAll);
         }
-        TreeMap<Bytes, Bytes> meta = new TreeMap<>();
-        List<Mutation.Put> records = new ArrayList<>();
-        KeyRange range = right.state().range();
-        right.store()
-                .scan(
-                        KeyRange.ALL,
-                        Direction.FORWARD,
-                        Tier.BULK,
-                        (key, value) -> {
-                            if (Space.META.holds(key)) {
-                                meta.put(key, value);
-                            } else if (Merges.absorbed(range).test(key)) {
-                                records.add(new Mutation.Put(key, value));
-                            }
-                            return true;
-                        });
-        PartitionState whole = Merges.state(meta);
-        long attempt = ++attempts;
-        submit(
-                left,
-                (state, _, _) -> Merges.begin(state, epoch, right.partition(), range, attempt),
-                () ->
-                        submit(
-                                left,
-                                (state, _, view) -> Merges.absorb(state, attempt, 0, records, view),
-                                () ->
-                                        submit(
-                                                left,
-                                                SystemCommand.fence(
-                                                        new Finish(attempt, records.size(), whole)),
-                                                this::note)));
+
+        void begin() {
+            submit(
+                    left,
+                    (state, _, _) ->
+                            Merges.begin(
+                                    state,
+                                    seal.intoEpoch(),
+                                    right.partition(),
+                                    ordered.range(),
+                                    number),
+                    () -> copy(_ -> seal()));
+        }
+
+        private void seal() {
+            if (left.state().epoch().equals(seal.intoEpoch()) && mayMerge(left, right)) {
+                neighbours.put(right.partition(), new Neighbour(ordered.range(), seal));
+                submit(
+                        right,
+                        SystemCommand.fence(
+                                (state, _, _) -> Merges.seal(state, ordered.epoch(), seal)),
+                        () -> copy(this::finish));
+            }
+        }
+
+        private void copy(Consumer<AbsorbedRecords.Copy> next) {
+            if (!nodes.leaders().containsAll(List.of(left, right))) {
+                return;
+            }
+            AbsorbedRecords.Copy copy = difference.nextCopy();
+            right.store()
+                    .scan(
+                            KeyRange.ALL,
+                            Direction.FORWARD,
+                            Tier.BULK,
+                            (key, value) -> {
+                                copy.put(key, value);
+                                return true;
+                            });
+            copy.commit();
+            List<Mutation> piece = List.copyOf(missing);
+            missing.clear();
+            long before = records;
+            records += piece.size();
+            submit(
+                    left,
+                    (state, _, view) -> Merges.absorb(state, number, before, piece, view),
+                    () -> next.accept(copy));
+        }
+
+        private void finish(AbsorbedRecords.Copy copy) {
+            if (copy.isSealed()) {
+                submit(
+                        left,
+                        SystemCommand.fence(new Finish(number, records, copy.state())),
+                        SimulatedMerges.this::note);
+            }
+        }
     }
 
     private record Finish(long attempt, long records, PartitionState right)

@@ -144,7 +144,7 @@ class CrashTest {
     private static boolean isReported(MergeSteps.Step step) {
         return switch (step) {
             case BEGUN, SEALED, MERGED, RELEASED -> true;
-            case ABSORBING, ABSORBED, ABANDONED, UNSEALED -> false;
+            case ABSORBING, COPIED, ABSORBED, ABANDONED, UNSEALED -> false;
         };
     }
 

@@ -27,7 +27,7 @@ final class MergeProgress {
                 Kind.MERGE,
                 merge.left().toString(),
                 "absorbs " + merge.right(),
-                step(snapshot, merge),
+                step(snapshot, merge, absorbed),
                 merge.orderedAt(),
                 Optional.empty(),
                 absorbed,
@@ -35,7 +35,7 @@ final class MergeProgress {
                 Optional.of(merge.right()));
     }
 
-    private static String step(ClusterSnapshot snapshot, MergeEntry merge) {
+    private static String step(ClusterSnapshot snapshot, MergeEntry merge, long absorbedBytes) {
         Optional<GroupReport> left = snapshot.group(merge.left());
         Optional<GroupReport> right = snapshot.group(merge.right());
         Optional<PartitionEntry> entry = snapshot.state().partition(merge.left());
@@ -53,6 +53,9 @@ final class MergeProgress {
         }
         if (right.get().seal().equals(Optional.of(new Seal(merge.left(), merge.leftEpoch())))) {
             return merge.right() + " is sealed; node " + left.get().leader() + " absorbs it";
+        }
+        if (absorbedBytes > 0) {
+            return "node " + left.get().leader() + " copies it while it serves";
         }
         if (!Operations.isSame(left.get().members(), entry.get().replicas())) {
             return "waits for the change of its replicas";

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a store keeps of a range of global keys, kind by kind: the items, and all that goes with
@@ -45,9 +46,21 @@ enum Companion {
         return this != TOKEN && this != COUNTED;
     }
 
+    /// Whether a merge copies it while the neighbour still serves. Of the others there are few, and
+    /// a replica would take the deletion of a neighbour's lock for that of one of its own.
+    boolean isCopiedAhead() {
+        return this == ITEM || this == LOCAL_INDEX || this == TOKEN;
+    }
+
     /// Where in the store all that goes with a range of global keys is.
     static List<KeyRange> places(KeyRange range) {
+        return places(range, _ -> true);
+    }
+
+    /// The same of some kinds.
+    static List<KeyRange> places(KeyRange range, Predicate<Companion> kinds) {
         return Arrays.stream(values())
+                .filter(kinds)
                 .map(each -> each.place(range))
                 .filter(Objects::nonNull)
                 .toList();

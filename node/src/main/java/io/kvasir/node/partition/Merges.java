@@ -47,7 +47,8 @@ public final class Merges {
                 : List.of();
     }
 
-    /// The left one begins, or begins anew: what an earlier attempt left, or a split, is removed.
+    /// The left one begins, and what a split has left is removed. Of an earlier attempt that stays
+    /// which is `copiedAhead`.
     ///
     /// @param epoch the left one's before the merge
     public static List<Mutation> begin(
@@ -57,20 +58,26 @@ public final class Merges {
                 || !Objects.equals(range.start(), state.range().end())) {
             return List.of();
         }
-        List<Mutation> mutations = new ArrayList<>(Companion.removal(range));
+        boolean goesOn =
+                state.merging().orElse(null) instanceof Absorbing earlier
+                        && earlier.range().equals(range);
+        List<Mutation> mutations = new ArrayList<>();
+        for (KeyRange place : Companion.places(range, kind -> !goesOn || !kind.isCopiedAhead())) {
+            mutations.add(Companion.deletion(place));
+        }
         mutations.addAll(StrayNotes.left(state.tables()));
         mutations.add(new Absorbing(right, range, attempt, 0, 0).mutation());
         return mutations;
     }
 
-    /// Takes in records of the neighbour's store, all at once.
+    /// Takes in records of the neighbour's store, and deletions of those that it has no longer.
     ///
     /// @param before how many this attempt has taken in so far
     public static List<Mutation> absorb(
             PartitionState state,
             long attempt,
             long before,
-            List<Mutation.Put> records,
+            List<? extends Mutation> records,
             Function<Bytes, @Nullable Bytes> view) {
         Absorbing absorbing = absorbing(state, attempt, before);
         if (absorbing == null) {
@@ -78,13 +85,16 @@ public final class Merges {
         }
         List<Mutation> mutations = new ArrayList<>();
         long bytes = 0;
-        for (Mutation.Put put : records) {
-            bytes += put.key().length() + put.value().length();
-            // A name that both know stands for the same request, or for two of which one is
-            // noticed.
-            if (!TokenKey.isName(put.key()) || view.apply(put.key()) == null) {
-                mutations.add(put);
+        for (Mutation record : records) {
+            if (record instanceof Mutation.Put(Bytes key, Bytes value)) {
+                bytes += key.length() + value.length();
+                // A name that both know stands for the same request, or for two of which one is
+                // noticed.
+                if (TokenKey.isName(key) && view.apply(key) != null) {
+                    continue;
+                }
             }
+            mutations.add(record);
         }
         mutations.add(absorbing.with(records.size(), bytes).mutation());
         return mutations;
@@ -92,7 +102,7 @@ public final class Merges {
 
     /// The entry that merges.
     ///
-    /// @param records that the neighbour has
+    /// @param records that this attempt has taken in
     /// @param right its state, sealed
     public static List<Mutation> finish(
             PartitionState state, long attempt, long records, PartitionState right) {
@@ -219,6 +229,15 @@ public final class Merges {
                                 || StrayNotes.isOf(range, storeKey)
                                 || ChangeRecord.isOf(range, storeKey)
                                 || places.stream().anyMatch(place -> place.contains(storeKey)));
+    }
+
+    /// Where in the store, in order, the records of a neighbour are that are absorbed before it is
+    /// sealed. Once a merge has begun all replicas have the same there, so a leader can tell by its
+    /// own store what is missing.
+    public static List<KeyRange> copiedAhead(KeyRange range) {
+        return Companion.places(range, Companion::isCopiedAhead).stream()
+                .sorted(Comparator.comparing(KeyRange::start))
+                .toList();
     }
 
     /// Whether a record of a store says something of its partition, and not of what it holds.

@@ -24,7 +24,7 @@ public sealed interface Merging {
     /// It takes in what its right neighbour holds, beyond its own range: nobody sees it yet.
     ///
     /// @param range of the neighbour
-    /// @param attempt of this leader: what an earlier one left is gone
+    /// @param attempt of this leader: what an earlier one still sends has no effect
     /// @param records,bytes taken in so far
     record Absorbing(PartitionId right, KeyRange range, long attempt, long records, long bytes)
             implements Merging {

@@ -13,13 +13,15 @@ public interface MergeSteps {
 
     /// The steps, in order; the last three are those of one that is given up, and of the end.
     enum Step {
-        /// The left one has logged that it begins, and nothing of an earlier attempt is left.
+        /// The left one has logged that it begins.
         BEGUN,
-        /// The right one has logged its last entry, and hands over nothing yet.
-        SEALED,
         /// The left one has logged some of the right one's records, but not all.
         ABSORBING,
-        /// The left one has logged all of them.
+        /// The left one has logged a copy of the right one, which still serves.
+        COPIED,
+        /// The right one has logged its last entry, and hands over nothing yet.
+        SEALED,
+        /// The left one has logged all that the right one holds.
         ABSORBED,
         /// The left one has logged that it holds the whole range.
         MERGED,

@@ -11,14 +11,15 @@ import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.MergeSteps.Step;
 import io.kvasir.node.replica.SealedSource.TooLargeException;
+import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.StoreClosedException;
+import io.kvasir.node.store.StoreException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,12 +31,13 @@ import org.slf4j.LoggerFactory;
 
 /// What the leader of a partition does to absorb its right neighbour:
 ///
-/// 1. its log says that it begins, which removes what an earlier attempt left;
-/// 2. the neighbour's leader seals the neighbour, and hands over what it holds;
-/// 3. that goes through the log, beyond the range, where nobody sees it;
+/// 1. its log says that it begins;
+/// 2. a copy of the neighbour, which still serves, goes through the log to beyond the range, where
+///    nobody sees it;
+/// 3. the neighbour's leader seals the neighbour, and what has changed since goes the same way;
 /// 4. one entry extends the range.
 ///
-/// An attempt that breaks off is begun anew by whoever leads then. Blocks.
+/// Whoever leads after an attempt has broken off goes on with what is there. Blocks.
 public final class MergeWork {
     private static final Logger LOG = LoggerFactory.getLogger(MergeWork.class);
     private static final long ENTRY_SECONDS_MAX = 30;
@@ -83,6 +85,10 @@ public final class MergeWork {
             LOG.info("{} has not absorbed its neighbour: {}", left.partition(), e.getMessage());
         } catch (StoreClosedException e) {
             LOG.debug("{} was removed while it absorbed its neighbour", left.partition());
+        } catch (CorruptionException e) {
+            left.quarantine(e);
+        } catch (StoreException e) {
+            left.fail(e);
         }
         return false;
     }
@@ -151,6 +157,7 @@ public final class MergeWork {
         private final MergeTask task;
         private final long number;
         private long records;
+        private long sealedNanos = System.nanoTime();
 
         Attempt(Replica left, MergeTask task, long number) {
             this.left = left;
@@ -178,31 +185,54 @@ public final class MergeWork {
             // heartbeat.
             var _ = left.log().readFence();
             LOG.info(
-                    "{} has absorbed {}: {} records in {} ms",
+                    "{} has absorbed {}: {} records in {} ms, {} ms of them sealed",
                     left.partition(),
                     task.right().id(),
                     records,
-                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos));
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos),
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sealedNanos));
             return true;
         }
 
+        /// @return the neighbour's state, sealed
         private PartitionState pull() throws IOException {
-            AbsorbedRecords absorbed = new AbsorbedRecords(task.right().range(), this::absorb);
-            ReplicaImport copy = new ReplicaImport(absorbed);
-            Sealed seal = new Sealed(left.partition(), task.epoch());
-            SealedSource.Request request =
-                    new SealedSource.Request(
-                            task.right().id(), task.right().epoch(), seal, task.bytesMax());
-            pull(request, copy);
-            copy.finished();
-            absorbed.commit();
-            PartitionState right = absorbed.state();
-            if (!right.merging().equals(Optional.of(seal))
+            AbsorbedRecords absorbed =
+                    new AbsorbedRecords(task.right().range(), seal(), left.store(), this::absorb);
+            AbsorbedRecords.Copy copy = take(absorbed, /* ahead= */ true);
+            if (!copy.isSealed()) {
+                steps.reached(Step.COPIED, left.partition());
+                requireAbsorbed();
+                sealedNanos = System.nanoTime();
+                copy = take(absorbed, /* ahead= */ false);
+            }
+            PartitionState right = copy.state();
+            if (!copy.isSealed()
                     || !right.partition().equals(task.right().id())
                     || !right.range().equals(task.right().range())) {
                 throw new IOException("the copy of its neighbour is of " + right);
             }
             return right;
+        }
+
+        private Sealed seal() {
+            return new Sealed(left.partition(), task.epoch());
+        }
+
+        private AbsorbedRecords.Copy take(AbsorbedRecords absorbed, boolean ahead)
+                throws IOException {
+            AbsorbedRecords.Copy copy = absorbed.nextCopy();
+            ReplicaImport incoming = new ReplicaImport(copy);
+            pull(
+                    new SealedSource.Request(
+                            task.right().id(),
+                            task.right().epoch(),
+                            seal(),
+                            task.bytesMax(),
+                            ahead),
+                    incoming);
+            incoming.finished();
+            copy.commit();
+            return copy;
         }
 
         /// From the node that led last, or another that has a replica: it may lead by now.
@@ -231,7 +261,7 @@ public final class MergeWork {
             throw last;
         }
 
-        private void absorb(List<Mutation.Put> piece) {
+        private void absorb(List<Mutation> piece) {
             long before = records;
             log((state, nowMs, view) -> Merges.absorb(state, number, before, piece, view));
             records += piece.size();

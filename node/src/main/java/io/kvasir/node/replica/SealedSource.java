@@ -13,7 +13,8 @@ public interface SealedSource {
     ///
     /// @param epoch the partition's
     /// @param bytesMax above this, nothing is sealed
-    record Request(PartitionId partition, Epoch epoch, Sealed seal, long bytesMax) {}
+    /// @param ahead it is not to be sealed yet, and is copied as it is
+    record Request(PartitionId partition, Epoch epoch, Sealed seal, long bytesMax, boolean ahead) {}
 
     /// Hands the chunks over in order, on this thread.
     ///

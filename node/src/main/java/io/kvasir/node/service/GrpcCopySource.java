@@ -119,6 +119,7 @@ public final class GrpcCopySource implements CopySource, SealedSource {
                         .setPartition(reference(request.partition(), request.epoch()))
                         .setInto(reference(request.seal().into(), request.seal().intoEpoch()))
                         .setBytesMax(request.bytesMax())
+                        .setAhead(request.ahead())
                         .build();
         take(
                 node,

@@ -21,8 +21,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Seals a partition and hands over what it holds then: one at a time, and at once, for the
-/// partition's clients wait. Everything that could keep it waiting is looked at before the seal.
+/// The source of the copies by which a partition is absorbed: one while it serves, and one after
+/// its seal. One at a time, and at once. Everything that could keep its clients waiting is looked
+/// at before the seal.
 final class SealedExport implements AutoCloseable {
     private final Replicas replicas;
     private final MergeSteps steps;
@@ -57,14 +58,16 @@ final class SealedExport implements AutoCloseable {
         }
         try {
             thread.execute(() -> {
+                var taker = (ServerCallStreamObserver<ReplicaChunk>) observer;
+                boolean isSent;
                 try {
-                    export(
-                            replica,
-                            request,
-                            (ServerCallStreamObserver<ReplicaChunk>) observer,
-                            send);
+                    isSent = export(replica, request, taker, send);
                 } finally {
+                    // First: who has the copy ahead asks for the sealed one at once.
                     busy.set(false);
+                }
+                if (isSent && !taker.isCancelled()) {
+                    taker.onCompleted();
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -81,7 +84,8 @@ final class SealedExport implements AutoCloseable {
                 new Sealed(
                         new PartitionId(wire.getInto().getId()),
                         new Epoch(wire.getInto().getEpoch())),
-                wire.getBytesMax());
+                wire.getBytesMax(),
+                wire.getAhead());
     }
 
     private static @Nullable Status refusal(@Nullable Replica replica, Request request) {
@@ -111,24 +115,25 @@ final class SealedExport implements AutoCloseable {
                 : null;
     }
 
-    private void export(
+    /// @return false where the taker was told of an error
+    private boolean export(
             Replica replica,
             Request request,
             ServerCallStreamObserver<ReplicaChunk> observer,
             BiPredicate<ServerCallStreamObserver<ReplicaChunk>, ReplicaChunk> send) {
         try {
-            if (!Seals.seal(replica, request)) {
+            if (!request.ahead() && !Seals.seal(replica, request)) {
                 observer.onError(
                         Status.FAILED_PRECONDITION
                                 .withDescription(request.partition() + " could not be sealed")
                                 .asRuntimeException());
-                return;
+                return false;
             }
-            steps.reached(MergeSteps.Step.SEALED, request.partition());
+            if (Seals.isSealed(replica, request)) {
+                steps.reached(MergeSteps.Step.SEALED, request.partition());
+            }
             ReplicaExport.run(replica.store(), 0, chunk -> send.test(observer, chunk));
-            if (!observer.isCancelled()) {
-                observer.onCompleted();
-            }
+            return true;
         } catch (RuntimeException e) {
             BrokenCopy.tell(replica, observer, e);
         } catch (InterruptedException e) {
@@ -136,6 +141,7 @@ final class SealedExport implements AutoCloseable {
             observer.onError(
                     Status.UNAVAILABLE.withDescription("the node stops").asRuntimeException());
         }
+        return false;
     }
 
     @Override

@@ -90,12 +90,19 @@ class MergeTest {
     }
 
     @Test
-    void aRetryWithATokenFindsItsOutcomeInTheWhole() {
-        startAll(MergeSteps.NONE);
+    void theNeighbourServesWhileItIsCopiedAndRetriesFindTheirOutcomesInTheWhole() {
+        MergePoint point = new MergePoint(Step.COPIED);
+        startAll(point);
         begin();
         orders.merge();
+        orders.until(point::isReached);
+        Replica leader = nodes.replicaOf(nodes.leader(MergeOrders.LEFT), MergeOrders.LEFT);
+        assertThat(items(leader)).hasSize(KEYS);
+        counters.incrementAll();
+        point.goOn();
         orders.untilMerged();
         counters.repeat(0);
+        counters.repeat(1);
         requireOne();
     }
 
@@ -144,9 +151,9 @@ class MergeTest {
         nodes.expectCrash(struck);
         point.crashFirst();
         nodes.stop(struck);
-        orders.until(() -> nodes.leaderNow(MergeOrders.LEFT).isPresent());
-        nodes.start(struck, hooks(SplitSteps.NONE, MergeSteps.NONE));
+        // The sealed one's clients must not wait for that node.
         orders.untilMerged();
+        nodes.start(struck, hooks(SplitSteps.NONE, MergeSteps.NONE));
         counters.stop();
         requireOne();
     }

@@ -156,11 +156,11 @@ class MergesTest {
     void whatBelongsToAnotherAttemptOrIsNotTheNextPieceHasNoEffect() {
         right.log(Merges.seal(right.state, Epoch.FIRST, SEAL), 1);
         begin(1);
-        assertThat(absorb(1, 0, item("x"))).isTrue();
+        assertThat(absorb(1, 0, item("x"), lock("x"))).isTrue();
         assertThat(absorb(1, 0, item("x"))).as("again").isFalse();
         begin(2);
-        assertThat(left.store).as("begun anew").doesNotContainKey(item("x").key());
-        assertThat(absorb(1, 1, item("y"))).isFalse();
+        assertThat(left.store).containsKey(item("x").key()).doesNotContainKey(lock("x").key());
+        assertThat(absorb(1, 2, item("y"))).isFalse();
         assertThat(absorb(2, 0, item("x"))).isTrue();
         assertThat(Merges.finish(left.state, 1, 1, right.state)).isEmpty();
         assertThat(Merges.finish(left.state, 2, 2, right.state)).isEmpty();
