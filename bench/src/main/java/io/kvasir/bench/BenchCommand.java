@@ -1,5 +1,6 @@
 package io.kvasir.bench;
 
+import io.kvasir.bench.compare.BackfillCommand;
 import io.kvasir.bench.compare.CompareCommand;
 import io.kvasir.bench.compare.ExpiryCommand;
 import io.kvasir.bench.compare.GrowthCommand;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Command;
             GrowthCommand.class,
             CostCommand.class,
             ExpiryCommand.class,
+            BackfillCommand.class,
             EchoServerCommand.class
         })
 public final class BenchCommand {}

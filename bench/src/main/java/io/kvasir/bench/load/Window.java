@@ -30,6 +30,14 @@ public record Window(Duration time, Histogram latencies, long errors, Duration s
         return new Window(measured, latencies, recording.takeErrors(), cpu.get().minus(cpuBefore));
     }
 
+    /// All that has ended since the last window of this load did.
+    ///
+    /// @param time that has passed since
+    public static Window sinceLast(Load load, Duration time) {
+        Recording recording = load.recording();
+        return new Window(time, recording.takeLatencies(), recording.takeErrors(), Duration.ZERO);
+    }
+
     /// Both, as one.
     public Window plus(Window other) {
         Histogram sum = latencies.copy();

@@ -8,19 +8,22 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-class ExpiryCommandTest {
+class BackgroundCommandTest {
     @TempDir Path folder;
 
     private final CommandRun command = new CommandRun();
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"expiry, deleted_per_s", "backfill, indexed_per_s"})
     @Tag("long")
-    void deletionsAreCountedBesideWritesThatGoOn() throws IOException {
+    void itemsAreCountedBesideWritesThatGoOn(String work, String rate) throws IOException {
         int status =
                 command.run(
                         "bench",
-                        "expiry",
+                        work,
                         "--items=1000",
                         "--rate=50",
                         "--seconds=1",
@@ -30,9 +33,9 @@ class ExpiryCommandTest {
         assertThat(status).as(command.errors()).isZero();
         Map<String, String> result = command.results().getFirst();
         assertThat(result).containsEntry("items", "1000");
-        assertThat(Integer.parseInt(result.get("deleted_per_s"))).isPositive();
+        assertThat(Integer.parseInt(result.get(rate))).isPositive();
         assertThat(Double.parseDouble(result.get("p50_ms_meanwhile"))).isPositive();
-        assertThat(folder.resolve("kvasir-expiry")).doesNotExist();
+        assertThat(folder.resolve("kvasir-" + work)).doesNotExist();
     }
 
     @Test

@@ -1,0 +1,152 @@
+package io.kvasir.bench.compare;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvasir.bench.load.Window;
+import io.kvasir.bench.servers.KvasirServers;
+import io.kvasir.bench.servers.Variant;
+import io.kvasir.cli.json.JsonItems;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.port.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.random.RandomGenerator.SplittableGenerator;
+import java.util.random.RandomGeneratorFactory;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// A command that measures some background work of a partition, and what writers notice of it.
+abstract class BackgroundCommand implements Callable<Integer> {
+    private static final int ITEMS_MAX = 100_000_000;
+    private static final int RATE_MAX = 100_000;
+    private static final int SECONDS_MAX = 3600;
+
+    private final Screen screen;
+    private final String folderName;
+    private final BackgroundWork work;
+
+    @Option(
+            names = "--items",
+            defaultValue = "1000000",
+            paramLabel = "N",
+            description = "That the table has (default: 1000000).")
+    private int items;
+
+    @Option(
+            names = "--rate",
+            defaultValue = "500",
+            paramLabel = "N",
+            description = "Writes a second (default: 500).")
+    private int rate;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "20",
+            paramLabel = "N",
+            description =
+                    "That these writes are measured before, after as many at full load"
+                            + " (default: 20).")
+    private int seconds;
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
+    @Mixin private WorkFolder folder = new WorkFolder();
+
+    BackgroundCommand(Screen screen, String folderName, BackgroundWork work) {
+        this.screen = screen;
+        this.folderName = folderName;
+        this.work = work;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        require("items", items, ITEMS_MAX);
+        require("rate", rate, RATE_MAX);
+        require("seconds", seconds, SECONDS_MAX);
+        Path place = folder.path(folderName);
+        KvasirServers servers =
+                new KvasirServers(place, new LoopbackPorts(new SecureRandom()), Variant.PLAIN);
+        BackgroundRun run =
+                new BackgroundRun(
+                        work,
+                        items,
+                        rate,
+                        Duration.ofSeconds(seconds),
+                        dice(),
+                        screen.err()::println);
+        folder.during(
+                place,
+                servers::stop,
+                () -> {
+                    servers.start();
+                    show(run.measure(servers.routers()));
+                });
+        return 0;
+    }
+
+    private static SplittableGenerator dice() {
+        return RandomGeneratorFactory.<SplittableGenerator>of("L64X128MixRandom").create();
+    }
+
+    private static void require(String option, int value, int max) {
+        if (value < 1 || value > max) {
+            throw new InvalidArgumentException(
+                    "%s is %d; it must be 1 to %d".formatted(option, value, max));
+        }
+    }
+
+    private void show(BackgroundRun.Result result) {
+        if (json) {
+            screen.out()
+                    .println(
+                            JsonItems.written(writer -> {
+                                writer.writeStartObject();
+                                writer.writeArrayFieldStart("results");
+                                writer.writeStartObject();
+                                writer.writeNumberField("items", items);
+                                writer.writeNumberField(
+                                        work.outcome() + "_per_s",
+                                        Math.round(result.itemsPerSecond()));
+                                write(writer, "before", result.before());
+                                write(writer, "meanwhile", result.meanwhile());
+                                writer.writeEndObject();
+                                writer.writeEndArray();
+                                writer.writeEndObject();
+                            }));
+            return;
+        }
+        screen.out()
+                .printf(
+                        Locale.ROOT,
+                        "%,d items %s, %,.0f a second%n",
+                        items,
+                        work.outcome(),
+                        result.itemsPerSecond());
+        show("before", result.before());
+        show("meanwhile", result.meanwhile());
+    }
+
+    private void show(String when, Window writes) {
+        screen.out()
+                .printf(
+                        Locale.ROOT,
+                        "writes %-10s %,.0f a second, p50 %.2f ms, p99 %.2f ms, errors %d%n",
+                        when + ":",
+                        writes.operationsPerSecond(),
+                        writes.percentileMillis(Report.P50),
+                        writes.percentileMillis(Report.P99),
+                        writes.errors());
+    }
+
+    private static void write(JsonGenerator json, String when, Window writes) throws IOException {
+        json.writeNumberField("writes_per_s_" + when, Math.round(writes.operationsPerSecond()));
+        json.writeNumberField("p50_ms_" + when, writes.percentileMillis(Report.P50));
+        json.writeNumberField("p99_ms_" + when, writes.percentileMillis(Report.P99));
+        json.writeNumberField("errors_" + when, writes.errors());
+    }
+}

@@ -1,0 +1,118 @@
+package io.kvasir.bench.compare;
+
+import io.kvasir.bench.load.Call;
+import io.kvasir.bench.load.ClosedLoop;
+import io.kvasir.bench.load.Load;
+import io.kvasir.bench.load.OpenLoop;
+import io.kvasir.bench.load.Window;
+import io.kvasir.bench.store.ItemBatches;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.PutItem;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator.SplittableGenerator;
+
+/// One measurement of background work beside steady writes, on a new cluster whose tables share a
+/// partition.
+final class BackgroundRun {
+    /// The attribute with a time that is past, in seconds.
+    static final String UNTIL = "until";
+
+    /// The attribute with a text that no other item has.
+    static final String GROUP = "g";
+
+    private static final String FILLED = "BenchFilled";
+    private static final String OTHER = "BenchOther";
+    private static final String KEY = "k";
+    private static final String VALUE = "v";
+    private static final String FILLING = "x".repeat(200);
+    private static final int UNDER_WAY_MAX = 1000;
+    private static final int WARMING_CALLERS = 4;
+    private static final int WRITTEN_ITEMS = 10_000;
+    private static final Duration OVERDUE = Duration.ofMinutes(1);
+    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    private final BackgroundWork work;
+    private final int items;
+    private final int rate;
+    private final Duration before;
+    private final SplittableGenerator dice;
+    private final Consumer<String> told;
+    private final long overdue = Instant.now().minus(OVERDUE).getEpochSecond();
+
+    /// @param before how writes went before the work began
+    record Result(double itemsPerSecond, Window before, Window meanwhile) {}
+
+    /// @param items that are worked on
+    /// @param rate of writes
+    /// @param before how long these are measured before the work begins
+    BackgroundRun(
+            BackgroundWork work,
+            int items,
+            int rate,
+            Duration before,
+            SplittableGenerator dice,
+            Consumer<String> told) {
+        this.work = work;
+        this.items = items;
+        this.rate = rate;
+        this.before = before;
+        this.dice = dice;
+        this.told = told;
+    }
+
+    Result measure(List<String> routers) throws Exception {
+        try (KvasirClient client = KvasirClient.builder().endpoints(routers).build()) {
+            client.createTable(FILLED, KeySchema.of(KEY, KeyType.S));
+            client.createTable(OTHER, KeySchema.of(KEY, KeyType.S));
+            new ItemBatches(client, FILLED, number -> item(number, 0)).put(items);
+            told.accept("%,d items are there".formatted(items));
+            String written = work.sharesTableWithWriters() ? FILLED : OTHER;
+            Call write =
+                    own ->
+                            client.put(
+                                    PutItem.into(
+                                            written,
+                                            item(own.nextInt(WRITTEN_ITEMS), own.nextInt())));
+            try (Load warming = ClosedLoop.start(write, WARMING_CALLERS, dice)) {
+                Window.measure(warming, before, () -> Duration.ZERO);
+            }
+            try (Load writes = OpenLoop.start(write, rate, UNDER_WAY_MAX, dice)) {
+                return measure(client, writes);
+            }
+        }
+    }
+
+    private Result measure(KvasirClient client, Load writes) throws InterruptedException {
+        Window quiet = Window.measure(writes, before, () -> Duration.ZERO);
+        long start = System.nanoTime();
+        work.begin(client, FILLED);
+        do {
+            if (System.nanoTime() - start > PATIENCE.plusMillis(items).toNanos()) {
+                throw new IllegalStateException(
+                        "not all items are %s after %s"
+                                .formatted(work.outcome(), PATIENCE.plusMillis(items)));
+            }
+            Thread.sleep(LOOK_EVERY);
+        } while (!work.isDone(client, FILLED));
+        Duration taken = Duration.ofNanos(System.nanoTime() - start);
+        writes.awaitDue(PATIENCE);
+        Window meanwhile = Window.sinceLast(writes, taken);
+        return new Result(items * 1e9 / taken.toNanos(), quiet, meanwhile);
+    }
+
+    /// @param edition tells it from what it replaces
+    private Item item(long number, int edition) {
+        return Item.of(KEY, AttributeValue.of("item-" + number))
+                .with(GROUP, AttributeValue.of("group-" + number))
+                .with(UNTIL, AttributeValue.of(overdue))
+                .with(VALUE, AttributeValue.of(FILLING + edition));
+    }
+}
