@@ -11,6 +11,7 @@ import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.StoreClosedException;
+import io.kvasir.proto.Errors;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -266,10 +266,7 @@ public final class IndexFeeder implements IndexFences {
     }
 
     private static void end(Replica replica, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure;
+        Throwable cause = Errors.cause(failure);
         switch (cause) {
             case CorruptionException damage -> replica.quarantine(damage);
             // The replica was removed, or the node stops.
