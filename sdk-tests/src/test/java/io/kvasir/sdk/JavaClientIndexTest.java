@@ -1,6 +1,7 @@
 package io.kvasir.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.dev.RunningCluster;
@@ -19,6 +20,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.proto.v1.Operation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -115,6 +117,29 @@ class JavaClientIndexTest {
             await().atMost(WAIT)
                     .until(() ->
                             own.scan(Scan.of("parcels").index("by-place")).items().size() == 6);
+        }
+    }
+
+    @Test
+    void theBackfillOfALaterIndexIsAmongTheOperations() {
+        try (KvasirClient own = KvasirClient.connect(cluster.endpoint())) {
+            own.createTable("logins", KeySchema.of("id", KeyType.S));
+            own.put(PutItem.into("logins", session("one", 0)));
+            own.createIndex("logins", TableIndex.global("by-user", "user", KeyType.S));
+            await().atMost(WAIT)
+                    .untilAsserted(() ->
+                            assertThat(own.admin().operations())
+                                    .extracting(
+                                            Operation::getKind,
+                                            Operation::getSubject,
+                                            Operation::getGoal,
+                                            Operation::getEnded)
+                                    .contains(
+                                            tuple(
+                                                    Operation.Kind.BACKFILL,
+                                                    "logins",
+                                                    "gets the index by-user",
+                                                    true)));
         }
     }
 

@@ -45,7 +45,8 @@ public record Operation(
         LEADER,
         MERGE,
         UNDRAIN,
-        REMOVE
+        REMOVE,
+        BACKFILL
     }
 
     /// What tells it from others; the rest changes as it goes on.

@@ -9,6 +9,7 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.SplitEntry;
+import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
 import java.time.Duration;
@@ -41,6 +42,9 @@ public final class Operations {
                 .forEach(merge -> operations.found.add(of(snapshot, merge)));
         snapshot.state().partitions().values().forEach(operations::partition);
         snapshot.state().draining().forEach(operations::drain);
+        for (TableEntry entry : snapshot.state().tables().values()) {
+            operations.found.addAll(BackfillProgress.operations(snapshot, entry.table(), now));
+        }
         return operations.found;
     }
 

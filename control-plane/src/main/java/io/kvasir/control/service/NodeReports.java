@@ -119,7 +119,8 @@ final class NodeReports {
                                                                         new TableSize(
                                                                                 size.getItems(),
                                                                                 size.getBytes()),
-                                                                TableSize::plus))))
+                                                                TableSize::plus)),
+                                        rules.getBackfilledBytesMap()))
                         .toList(),
                 wire.hasCounts() ? Optional.of(sizes(wire.getCounts())) : Optional.empty(),
                 wire.getChangeBytes(),

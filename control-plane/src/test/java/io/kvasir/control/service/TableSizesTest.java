@@ -127,7 +127,8 @@ class TableSizesTest {
                                         1,
                                         true,
                                         Map.of(),
-                                        Map.of(1, new TableSize(2, 20)))),
+                                        Map.of(1, new TableSize(2, 20)),
+                                        Map.of())),
                         Optional.of(
                                 Map.of(
                                         KEYSPACE.value(),

@@ -7,8 +7,10 @@ import io.kvasir.model.table.Index;
 import io.kvasir.node.assignment.Held;
 import io.kvasir.node.assignment.Reconciler;
 import io.kvasir.node.feed.IndexFeeder;
+import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.Splits;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
@@ -106,12 +108,8 @@ final class Reports {
                     .forEach((keyspace, rules) -> {
                         if (rules.isOrdered()) {
                             report.addRules(
-                                    TableRulesReport.newBuilder()
-                                            .setKeyspace(keyspace)
-                                            .setVersion(rules.version())
-                                            .setSettled(rules.isSettled())
-                                            .addAllIndexLags(lags(replica, rules, indexes, nowMs))
-                                            .addAllLocalIndexSizes(localSizes(replica, keyspace)));
+                                    rules(replica, keyspace, rules)
+                                            .addAllIndexLags(lags(replica, rules, indexes, nowMs)));
                         }
                     });
             if (state.tables().counted()) {
@@ -126,6 +124,25 @@ final class Reports {
             }
         }
         return report.build();
+    }
+
+    private static TableRulesReport.Builder rules(Replica replica, int table, TableRules rules) {
+        TableRulesReport.Builder report =
+                TableRulesReport.newBuilder()
+                        .setKeyspace(table)
+                        .setVersion(rules.version())
+                        .setSettled(rules.isSettled())
+                        .addAllLocalIndexSizes(localSizes(replica, table));
+        var count = replica.counts().get(table);
+        long bytes = count == null ? 0 : Math.max(0, count.bytes());
+        for (FeedProgress feed : rules.feeds()) {
+            double share =
+                    feed.shareWalked(
+                            replica.state().range(),
+                            range -> replica.store().storedBytes(Splits.items(range)));
+            report.putBackfilledBytes(feed.index().value(), Math.round(share * bytes));
+        }
+        return report;
     }
 
     private static int openShards(PartitionState state) {

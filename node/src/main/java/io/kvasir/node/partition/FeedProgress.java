@@ -1,10 +1,12 @@
 package io.kvasir.node.partition;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.ItemCodec;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// What a partition of a table has brought into one of the table's global indexes. What is behind
@@ -39,6 +41,17 @@ public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> walk
                 Stream.concat(walk.stream(), other.walk.stream()).min(Comparator.naturalOrder());
         return new FeedProgress(
                 index, changes.compareTo(other.changes) < 0 ? changes : other.changes, next);
+    }
+
+    /// About which share of the partition's items the walk has gone through, 0 to 1.
+    ///
+    /// @param bytes about how many a range of global keys has
+    public double shareWalked(KeyRange held, ToLongFunction<KeyRange> bytes) {
+        return walk.map(next ->
+                        next.compareTo(held.start()) <= 0
+                                ? 0
+                                : 1 - Counts.shareBehind(held, next, bytes))
+                .orElse(1.0);
     }
 
     /// Whether nothing is there that is not here.

@@ -22,6 +22,7 @@ import io.kvasir.node.store.Space;
 import io.kvasir.proto.ItemCodec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,18 @@ class IndexFeedsTest {
     @BeforeEach
     void setRules() {
         replica.log(Maintenance.setRules(replica.state, TABLE, RULES));
+    }
+
+    @Test
+    void aWalkHasGoneThroughTheBytesBeforeWhereItGoesOn() {
+        ToLongFunction<KeyRange> bytes = range -> range.start().equals(A) ? 25 : 100;
+        FeedProgress going = new FeedProgress(INDEX.keyspace(), Bytes.EMPTY, Optional.of(A));
+        FeedProgress done = new FeedProgress(INDEX.keyspace(), Bytes.EMPTY, Optional.empty());
+        assertThat(FeedProgress.none(INDEX.keyspace()).shareWalked(KeyRange.ALL, bytes)).isZero();
+        assertThat(going.shareWalked(KeyRange.ALL, bytes)).isEqualTo(0.75);
+        assertThat(going.shareWalked(LOW, bytes)).isOne();
+        assertThat(going.shareWalked(HIGH, bytes)).isZero();
+        assertThat(done.shareWalked(KeyRange.ALL, bytes)).isOne();
     }
 
     /// @return the records that the write leaves

@@ -120,6 +120,16 @@ public record ClusterSnapshot(
         return OptionalLong.of(most);
     }
 
+    /// About how many bytes of a table's items the backfill of a global index has gone through.
+    ///
+    /// @param index its keyspace
+    public long backfilledBytes(KeyspaceId table, KeyspaceId index) {
+        return state.overlapping(GlobalKey.keyspaceRange(table)).stream()
+                .flatMap(entry -> rules(entry.id(), table).stream())
+                .mapToLong(told -> told.backfilledBytes().getOrDefault(index.value(), 0L))
+                .sum();
+    }
+
     /// The replica's disk contents are gone: its node came back with others.
     public boolean isLost(ReplicaId replica) {
         Optional<Node> node = state.node(replica.node());

@@ -125,6 +125,24 @@ class TableSizeTest {
     }
 
     @Test
+    void aBackfillHasGoneThroughWhatThosePartitionsTellThatKnowOfIt() {
+        List<RulesReport> going =
+                List.of(
+                        new RulesReport(
+                                TABLE, 2, false, Map.of(), Map.of(), Map.of(OTHER.value(), 40L)));
+        List<RulesReport> unaware = List.of(new RulesReport(TABLE, 1, true));
+        ReplicaReport left = leader(1, LEFT, going, Optional.empty());
+        assertThat(
+                        snapshot(left, leader(2, RIGHT, going, Optional.empty()))
+                                .backfilledBytes(TABLE, OTHER))
+                .isEqualTo(80);
+        assertThat(
+                        snapshot(left, leader(2, RIGHT, unaware, Optional.empty()))
+                                .backfilledBytes(TABLE, OTHER))
+                .isEqualTo(40);
+    }
+
+    @Test
     void anIndexIsAsFarBehindAsThePartitionOfItsTableOfWhichItShowsTheLeast() {
         ReplicaReport left =
                 leader(
@@ -132,7 +150,12 @@ class TableSizeTest {
                         LEFT,
                         List.of(
                                 new RulesReport(
-                                        TABLE, 1, true, Map.of(OTHER.value(), 250L), Map.of())),
+                                        TABLE,
+                                        1,
+                                        true,
+                                        Map.of(OTHER.value(), 250L),
+                                        Map.of(),
+                                        Map.of())),
                         Optional.empty());
         ReplicaReport right =
                 leader(2, RIGHT, List.of(new RulesReport(TABLE, 1, true)), Optional.empty());

@@ -1,0 +1,37 @@
+package io.kvasir.control.operation;
+
+import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.model.table.Index;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableSize;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// The progress of global indexes that a table got later, by what its partitions' leaders report.
+final class BackfillProgress {
+    private BackfillProgress() {}
+
+    static List<Operation> operations(ClusterSnapshot snapshot, Table table, Instant now) {
+        return table.indexes().stream()
+                .filter(index ->
+                        index.state() == Index.State.CREATING
+                                && table.state() != Table.State.CREATING)
+                .map(index -> operation(snapshot, table, index, now))
+                .toList();
+    }
+
+    private static Operation operation(
+            ClusterSnapshot snapshot, Table table, Index index, Instant now) {
+        long total = snapshot.size(table.keyspace()).map(TableSize::bytes).orElse(0L);
+        return new Operation(
+                Operation.Kind.BACKFILL,
+                table.name().value(),
+                "gets the index " + index.name(),
+                "its partitions go through their items",
+                now,
+                Optional.empty(),
+                Math.min(total, snapshot.backfilledBytes(table.keyspace(), index.keyspace())),
+                total);
+    }
+}
