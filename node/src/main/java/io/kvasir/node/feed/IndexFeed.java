@@ -403,11 +403,11 @@ final class IndexFeed {
                                 (key, value) -> {
                                     round.add(key, value);
                                     last = key;
-                                    return !round.isFull();
+                                    return !round.isFullForWalk();
                                 });
             }
             Optional<Bytes> next =
-                    round.isFull()
+                    round.isFullForWalk()
                             ? Optional.of(Space.inner(Objects.requireNonNull(last)).successor())
                             : Optional.empty();
             return deliver(new FeedProgress(index, reached.changes(), next));

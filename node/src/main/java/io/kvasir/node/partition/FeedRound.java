@@ -18,6 +18,9 @@ public final class FeedRound {
     private static final int ITEMS_MAX = 1000;
     private static final int BYTES_MAX = 1 << 20;
 
+    /// A backfill takes this part of both: writers wait behind the entries that a round makes.
+    private static final int WALK_DIVISOR = 8;
+
     private final TableRules rules;
     private final Index index;
     private final Function<Bytes, @Nullable Bytes> store;
@@ -67,6 +70,11 @@ public final class FeedRound {
     /// Whether what comes next is another round's.
     public boolean isFull() {
         return present.size() >= ITEMS_MAX || bytes >= BYTES_MAX;
+    }
+
+    /// The same of a round of items that were there before the index.
+    public boolean isFullForWalk() {
+        return present.size() >= ITEMS_MAX / WALK_DIVISOR || bytes >= BYTES_MAX / WALK_DIVISOR;
     }
 
     /// Entries that are to be there.
