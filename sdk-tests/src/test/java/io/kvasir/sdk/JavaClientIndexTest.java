@@ -151,19 +151,26 @@ class JavaClientIndexTest {
                     KeySchema.of("id", KeyType.S),
                     List.of(TableIndex.global("by-user", "user", KeyType.S)));
             own.updateExpiry("sessions", Optional.of("until"));
-            long now = Instant.now().getEpochSecond();
-            Item lasting = session("lasting", now + 3_600);
-            own.put(PutItem.into("sessions", session("over", now)));
+            Item lasting = session("lasting", Instant.now().getEpochSecond() + 3_600);
             own.put(PutItem.into("sessions", lasting));
 
             Query ofUser = Query.of("sessions", "user", AttributeValue.of("nina")).index("by-user");
-            assertThat(own.query(ofUser.strong()).items()).containsExactly(lasting);
-            // It is there, and not deleted yet: the service's API shows it until then.
+            // A sweep may delete it at any moment. It counts as hidden where the service's API,
+            // which shows it until then, has it afterwards.
             await().atMost(WAIT)
-                    .until(() ->
-                            aws.scan(scan -> scan.tableName("sessions").indexName("by-user"))
-                                            .count()
-                                    == 2);
+                    .untilAsserted(() -> {
+                        own.put(
+                                PutItem.into(
+                                        "sessions",
+                                        session("over", Instant.now().getEpochSecond() - 2)));
+                        assertThat(own.query(ofUser.strong()).items()).containsExactly(lasting);
+                        assertThat(
+                                        aws.scan(scan ->
+                                                        scan.tableName("sessions")
+                                                                .indexName("by-user"))
+                                                .count())
+                                .isEqualTo(2);
+                    });
         }
     }
 

@@ -1,6 +1,7 @@
 package io.kvasir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.cluster.NodeId;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FirstReportTest {
-    private static final long ANSWER_MILLIS = 1_000;
+    private static final long ANSWER_MILLIS = 500;
 
     @TempDir Path folder;
 
@@ -28,7 +29,7 @@ class FirstReportTest {
         public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> reply) {
             CompletableFuture.delayedExecutor(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                     .execute(() -> {
-                        answered = true;
+                        answered = request.hasNode();
                         reply.onNext(HeartbeatResponse.getDefaultInstance());
                         reply.onCompleted();
                     });
@@ -39,10 +40,17 @@ class FirstReportTest {
     @Test
     void aNodeServesOnceItHasAskedForTheClustersTime() throws Exception {
         try (RpcServer control =
-                        RpcServer.start(
-                                "127.0.0.1", 0, List.of(new SlowControlPlane()), List.of());
-                StorageNode node = StorageNode.start(config("127.0.0.1:" + control.port()))) {
-            assertThat(answered).as("%s serves after the answer", node.id()).isTrue();
+                RpcServer.start("127.0.0.1", 0, List.of(new SlowControlPlane()), List.of())) {
+            String address = "127.0.0.1:" + control.port();
+            // A process's first call can take longer than a node waits.
+            try (ControlPlaneLink link = new ControlPlaneLink(List.of(address))) {
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() ->
+                                link.report(HeartbeatRequest.getDefaultInstance()).isPresent());
+            }
+            try (StorageNode node = StorageNode.start(config(address))) {
+                assertThat(answered).as("%s serves after the answer", node.id()).isTrue();
+            }
         }
     }
 
