@@ -74,6 +74,14 @@ class TidyTest {
     }
 
     @Test
+    void noTwoClassesOfAModuleHaveOneName() {
+        assertThat(mainSources())
+                .filteredOn(file -> !file.endsWith("package-info.java"))
+                .map(file -> Repository.ROOT.relativize(file).getName(0) + " " + file.getFileName())
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void everyPackageSaysWhatItIsFor() {
         Set<String> without = new TreeSet<>();
         for (Path file : mainSources()) {

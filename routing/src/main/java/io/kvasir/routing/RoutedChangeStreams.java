@@ -11,8 +11,8 @@ import io.kvasir.model.table.Table;
 import io.kvasir.proto.internal.v1.ListShardsRequest;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
 import io.kvasir.routing.execute.StreamCalls;
+import io.kvasir.routing.stream.ChangeMerge;
 import io.kvasir.routing.stream.ChangePage;
-import io.kvasir.routing.stream.GrowingPage;
 import io.kvasir.routing.stream.Position;
 import io.kvasir.routing.stream.ReadChanges;
 import io.kvasir.routing.stream.Shard;
@@ -94,11 +94,11 @@ final class RoutedChangeStreams implements ChangeStreams {
 
     /// Asks the nodes.
     private CompletableFuture<ChangePage> page(ReadChanges request, Deadline deadline) {
-        return page(request, new GrowingPage(request), deadline);
+        return page(request, new ChangeMerge(request), deadline);
     }
 
     private CompletableFuture<ChangePage> page(
-            ReadChanges request, GrowingPage page, Deadline deadline) {
+            ReadChanges request, ChangeMerge page, Deadline deadline) {
         if (page.finished().isPresent()) {
             return CompletableFuture.completedFuture(page.finished().get());
         }

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// @param lastEvaluatedKey of the last item that was read, where there is a next call
 public record SelectReply(
         List<Item> items,
-        Optional<Position> next,
+        Optional<SelectCursor> next,
         Optional<Item> lastEvaluatedKey,
         ReplyInfo info) {
     public SelectReply {
@@ -87,7 +87,7 @@ public record SelectReply(
             }
         }
 
-        SelectReply build(Optional<Position> next) {
+        SelectReply build(Optional<SelectCursor> next) {
             return new SelectReply(items, next, next.flatMap(more -> lastKey), info);
         }
     }

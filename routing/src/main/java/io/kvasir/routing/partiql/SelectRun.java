@@ -83,20 +83,20 @@ public final class SelectRun {
     ///
     /// @param text the statement
     public int fingerprint(String text, List<AttributeValue> parameters) {
-        return Position.fingerprint(text, parameters, plan.reads().size());
+        return SelectCursor.fingerprint(text, parameters, plan.reads().size());
     }
 
     /// Waits: for virtual threads.
     ///
     /// @param limit items to evaluate at most; 0: as many as fit in one reply
     public SelectReply read(
-            DataPlane items, Position from, int limit, ReadOptions options, Caller caller) {
+            DataPlane items, SelectCursor from, int limit, ReadOptions options, Caller caller) {
         int reads = Math.max(1, plan.reads().size());
         if (from.read() >= reads) {
             throw new InvalidArgumentException("Invalid NextToken");
         }
         SelectReply.Builder reply = new SelectReply.Builder(select, limit);
-        Position at = from;
+        SelectCursor at = from;
         while (at.read() < reads && !reply.isFull()) {
             List<GetItem> keys = at.after().isPresent() ? List.of() : keysAt(at, reply, options);
             at =
@@ -108,7 +108,7 @@ public final class SelectRun {
     }
 
     /// The single items that come next; none where a range of items does.
-    private List<GetItem> keysAt(Position at, SelectReply.Builder reply, ReadOptions options) {
+    private List<GetItem> keysAt(SelectCursor at, SelectReply.Builder reply, ReadOptions options) {
         List<GetItem> keys = new ArrayList<>();
         List<KeyedRead> reads = plan.reads();
         int most = Math.min(ITEMS_AT_ONCE, reply.itemsLeft());
@@ -123,10 +123,10 @@ public final class SelectRun {
     }
 
     /// @return the beginning of the read after the last that went into the reply
-    private Position items(
+    private SelectCursor items(
             DataPlane items,
             List<GetItem> keys,
-            Position at,
+            SelectCursor at,
             SelectReply.Builder reply,
             Caller caller) {
         List<CompletableFuture<GetReply>> asked =
@@ -139,13 +139,13 @@ public final class SelectRun {
                     plan.reads().get(at.read() + done).filter());
             done++;
         }
-        return new Position(at.read() + done, Optional.empty());
+        return new SelectCursor(at.read() + done, Optional.empty());
     }
 
     /// @return where the page ended, or the beginning of the next read
-    private Position page(
+    private SelectCursor page(
             DataPlane items,
-            Position at,
+            SelectCursor at,
             SelectReply.Builder reply,
             ReadOptions options,
             Caller caller) {
@@ -186,8 +186,8 @@ public final class SelectRun {
                                         caller));
         reply.add(page, tested);
         return page.lastEvaluatedKey().isPresent()
-                ? new Position(at.read(), page.lastEvaluatedKey())
-                : new Position(at.read() + 1, Optional.empty());
+                ? new SelectCursor(at.read(), page.lastEvaluatedKey())
+                : new SelectCursor(at.read() + 1, Optional.empty());
     }
 
     private Optional<ByIndex> index() {

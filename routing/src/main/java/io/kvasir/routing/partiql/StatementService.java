@@ -114,10 +114,10 @@ public final class StatementService {
         int fingerprint =
                 run.fingerprint(
                         request.getStatement().getText(), parameters(request.getStatement()));
-        Position from =
+        SelectCursor from =
                 request.getNextToken().isEmpty()
-                        ? Position.START
-                        : Position.ofToken(request.getNextToken(), fingerprint);
+                        ? SelectCursor.START
+                        : SelectCursor.ofToken(request.getNextToken(), fingerprint);
         SelectReply found =
                 run.read(
                         items,

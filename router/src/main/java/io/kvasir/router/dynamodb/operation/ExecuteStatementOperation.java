@@ -9,7 +9,7 @@ import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.routing.partiql.Position;
+import io.kvasir.routing.partiql.SelectCursor;
 import io.kvasir.routing.partiql.SelectReply;
 import io.kvasir.routing.partiql.SelectRun;
 import io.kvasir.routing.request.EncodedItem;
@@ -67,8 +67,10 @@ final class ExecuteStatementOperation implements BlockingOperation {
         @Nullable Long limit = request.whole("Limit");
         SelectReply found =
                 Statements.checked(() -> {
-                    Position from =
-                            token == null ? Position.START : Position.ofToken(token, fingerprint);
+                    SelectCursor from =
+                            token == null
+                                    ? SelectCursor.START
+                                    : SelectCursor.ofToken(token, fingerprint);
                     if (run.isByGlobalIndex() && request.flag("ConsistentRead")) {
                         throw new InvalidArgumentException(
                                 "Strongly consistent read is not supported on Global Secondary"

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A page of a shard's changes while it comes from the partitions that hold the shard's keys: what
 /// they say is merged by version and key, as far as none of them can have anything before it. So
 /// the order, and with it each change's rank, is the same wherever the shard lies. Pure.
-public final class GrowingPage {
+public final class ChangeMerge {
     private static final ChangePage END = new ChangePage(List.of(), Optional.empty());
 
     private static final int PART_BYTES_MIN = 64 * 1024;
@@ -38,7 +38,7 @@ public final class GrowingPage {
 
     private @Nullable ChangePage finished;
 
-    public GrowingPage(ReadChanges request) {
+    public ChangeMerge(ReadChanges request) {
         after = request.after();
         limit = request.limit();
         bytesMax = request.bytesMax();
@@ -200,7 +200,7 @@ public final class GrowingPage {
         }
 
         static Place of(io.kvasir.proto.internal.v1.Change change) {
-            return new Place(change.getVersion(), GrowingPage.key(change.getKey()));
+            return new Place(change.getVersion(), ChangeMerge.key(change.getKey()));
         }
     }
 

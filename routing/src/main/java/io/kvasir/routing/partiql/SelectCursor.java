@@ -18,8 +18,8 @@ import java.util.Optional;
 ///
 /// @param read which of the reads that the statement takes, from 0
 /// @param after the last key that was evaluated in it; empty: from its beginning
-public record Position(int read, Optional<Item> after) {
-    public static final Position START = new Position(0, Optional.empty());
+public record SelectCursor(int read, Optional<Item> after) {
+    public static final SelectCursor START = new SelectCursor(0, Optional.empty());
 
     private static final byte VERSION = 1;
     private static final int HEAD_BYTES = 1 + Integer.BYTES + Integer.BYTES;
@@ -41,7 +41,7 @@ public record Position(int read, Optional<Item> after) {
     }
 
     /// @throws InvalidArgumentException where the token is none of this statement's
-    public static Position ofToken(String token, int fingerprint) {
+    public static SelectCursor ofToken(String token, int fingerprint) {
         ByteBuffer bytes = decoded(token);
         if (bytes.remaining() < HEAD_BYTES || bytes.get() != VERSION) {
             throw new InvalidArgumentException("Invalid NextToken");
@@ -53,7 +53,7 @@ public record Position(int read, Optional<Item> after) {
         if (read < 0) {
             throw new InvalidArgumentException("Invalid NextToken");
         }
-        return new Position(
+        return new SelectCursor(
                 read,
                 bytes.hasRemaining()
                         ? Optional.of(ItemCodec.fromBytes(ByteString.copyFrom(bytes)))
