@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a random test over fixed seeds and a fresh one; a failure names the command that replays
-/// it.
+/// A runner of random tests over fixed seeds and a fresh one; a failure names the command that
+/// replays it.
 ///
 /// `-Dkvasir.seed=0x…` runs that seed alone; `-Dkvasir.seed.runs=N` sets how many run.
 public final class Seeds {

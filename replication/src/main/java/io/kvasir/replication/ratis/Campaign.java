@@ -17,10 +17,10 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Elects a new group's first leader without waiting for an election's timeout: asks the others,
-/// who may not run yet, for pre-votes, which change nothing; once a majority would vote, Ratis is
-/// told to elect. It asks less and less often: many groups may be waiting for the same node. Should
-/// anything come between, the group elects as any other.
+/// The election of a new group's first leader, without waiting for an election's timeout. It asks
+/// the others, who may not run yet, for pre-votes, which change nothing; once a majority would
+/// vote, Ratis is told to elect. It asks less and less often: many groups may be waiting for the
+/// same node. Should anything come between, the group elects as any other.
 final class Campaign {
     private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
     private static final long PAUSE_MILLIS_MIN = 15;

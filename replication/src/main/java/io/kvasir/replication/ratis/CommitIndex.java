@@ -5,7 +5,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.SharedUpdater;
 import org.apache.ratis.server.leader.LeaderState;
 
-/// Has the log of a group led here committed as far as a majority has it.
+/// The commit index of a group led here, which rises as far as a majority has the log.
 @SuppressWarnings("ReferenceEquality") // leaderships are who they are
 final class CommitIndex {
     private final RaftPeerId self;

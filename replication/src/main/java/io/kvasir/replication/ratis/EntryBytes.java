@@ -9,8 +9,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the array out of a byte string: without a copy where the string is exactly one array,
-/// which is how an entry comes both from `append` and from the network.
+/// The array of a byte string, taken without a copy where the string is exactly one array, which is
+/// how an entry comes both from `append` and from the network.
 final class EntryBytes {
     private EntryBytes() {}
 

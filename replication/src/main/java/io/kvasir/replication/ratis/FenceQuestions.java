@@ -11,9 +11,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
-/// Whom a leader asks for a round of its read fence: as few followers as make a majority with it,
-/// those that answer soonest, for their terms alone. Where one is late the others are asked too;
-/// where one cannot answer, or knows of a later term, Ratis's heartbeats find out what that means.
+/// The questions of one round of a read fence. A leader asks as few followers as make a majority
+/// with it, those that answer soonest, for their terms alone. Where one is late the others are
+/// asked too; where one cannot answer, or knows of a later term, Ratis's heartbeats find out what
+/// that means.
 final class FenceQuestions {
     /// Where tests lose questions, as they lose Ratis's requests.
     static final String ASKING = "FenceQuestions.ask";

@@ -13,8 +13,8 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when the state machine flushes, knows what is durable, and lets the log go up to there.
-/// One flush at a time.
+/// The schedule by which a state machine flushes. It knows what is durable, and lets the log go up
+/// to there. One flush at a time.
 ///
 /// Replicas of a partition apply the same entries, and would flush at the same one; partitions of a
 /// node that were opened together, at the same moment. Each begins at another point of the way to

@@ -14,9 +14,9 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/// Between one log appender and its leadership: notes in which fence round each request was made,
-/// and when and to which round the follower answered. One appender has one tap; a restarted
-/// appender is another one, with call ids of its own.
+/// An observer between one log appender and its leadership. It notes in which fence round each
+/// request was made, and when and to which round the follower answered. One appender has one tap; a
+/// restarted appender is another one, with call ids of its own.
 final class FollowerTap implements LeaderState {
     /// Rounds remembered for requests without an answer. Forgetting one only loses its answer.
     private static final int ROUNDS_MAX = 1024;

@@ -6,11 +6,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 
-/// Lets one call at a time into a group, of those that append to its log and those that elect.
-/// Ratis compares a leader's term under a lock of its own, but puts the leader's entries into the
-/// log only after it has let go of it. A vote for another candidate that is decided in between does
-/// not see the entries; they would be acknowledged to the old leader all the same, and be committed
-/// though the new leader, elected by that vote, does not have them.
+/// A lock that lets one call at a time into a group, of those that append to its log and those that
+/// elect. Ratis compares a leader's term under a lock of its own, but puts the leader's entries
+/// into the log only after it has let go of it. A vote for another candidate that is decided in
+/// between does not see the entries; they would be acknowledged to the old leader all the same, and
+/// be committed though the new leader, elected by that vote, does not have them.
 final class GroupGate {
     /// Groups that share a lock wait for each other, which does no harm.
     private static final int LOCKS = 256;

@@ -1,7 +1,7 @@
 package io.kvasir.replication.ratis;
 
-/// How many groups a server has memory for. A heap that is full is found out on whichever thread
-/// asks next, and ends the server; so groups are counted beforehand.
+/// The number of groups that a server has memory for. A heap that is full is found out on whichever
+/// thread asks next, and ends the server; so groups are counted beforehand.
 ///
 /// @param groupsMax that run at a time
 record GroupMemory(int groupsMax) {

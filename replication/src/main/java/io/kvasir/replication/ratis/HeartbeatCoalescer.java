@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends the heartbeats that groups led here owe to followers on one server in one message, a
-/// little before each is due. It is an optimisation alone: whatever it does not bring to a follower
-/// and back in time goes as Ratis sends it.
+/// A sender of coalesced heartbeats. It sends the heartbeats that groups led here owe to followers
+/// on one server in one message, a little before each is due. It is an optimisation alone: whatever
+/// it does not bring to a follower and back in time goes as Ratis sends it.
 final class HeartbeatCoalescer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatCoalescer.class);
     private static final long UNUSED_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);

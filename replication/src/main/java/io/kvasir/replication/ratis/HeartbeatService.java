@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes the heartbeats of many groups in one message, and answers them in one. What it does not
-/// answer, for whatever reason, the leader sends again the way that Ratis does.
+/// The receiver of coalesced heartbeats. It takes those of many groups in one message, and answers
+/// them in one. What it does not answer, for whatever reason, the leader sends again the way that
+/// Ratis does.
 final class HeartbeatService {
     static final String NAME = "kvasir.replication.Heartbeats";
 

@@ -2,10 +2,10 @@ package io.kvasir.replication.ratis;
 
 import java.util.ArrayDeque;
 
-/// How much of a log's end is kept for followers that are late: no more entries than the limit, and
-/// no more bytes than it, or than a part of the state where that is more: the dearer a copy, the
-/// longer a log is worth its place on the disk. Bytes are counted from when the log was opened, in
-/// pieces.
+/// The part of a log's end that is kept for followers that are late: no more entries than the
+/// limit, and no more bytes than it, or than a part of the state where that is more: the dearer a
+/// copy, the longer a log is worth its place on the disk. Bytes are counted from when the log was
+/// opened, in pieces.
 final class KeptEntries {
     static final long PIECE_BYTES = 4L << 20;
 

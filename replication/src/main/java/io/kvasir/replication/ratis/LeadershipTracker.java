@@ -6,8 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Puts Ratis's leadership events, which come from several of its threads, into one order and tells
-/// them one at a time. No lock is held while telling: whoever finds nobody telling does it.
+/// A queue of Ratis's leadership events, which come from several of its threads. It puts them into
+/// one order and tells them one at a time. No lock is held while telling: whoever finds nobody
+/// telling does it.
 final class LeadershipTracker {
     private final ReplicaId self;
     private final Consumer<Leadership> listener;

@@ -13,9 +13,9 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 
-/// Reads entries that have left the heap, for followers that are behind. The disk holds whoever
-/// waits for it, and a virtual thread would hold the one that carries it, which others need: so
-/// this has a few threads, while there is anything to read.
+/// A reader of entries that have left the heap, for followers that are behind. The disk holds
+/// whoever waits for it, and a virtual thread would hold the one that carries it, which others
+/// need: so this has a few threads, while there is anything to read.
 final class LogReader implements AutoCloseable {
     private static final int UNUSED_SECONDS = 10;
 

@@ -21,8 +21,9 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/// Looks at a stored log before Ratis opens it, since Ratis may vote with it as soon as it is open.
-/// A torn last entry was never acknowledged and is dropped; anything else that is missing was.
+/// A check of a stored log before Ratis opens it, since Ratis may vote with it as soon as it is
+/// open. A torn last entry was never acknowledged and is dropped; anything else that is missing
+/// was.
 ///
 /// What is read may be in the system's memory alone, for good: where a sync has failed, Linux keeps
 /// the bytes and takes them for written, so that later syncs succeed and write nothing. Hence a

@@ -29,12 +29,12 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/// Turns away what is not meant for this replica. A node whose disk was replaced comes back at the
-/// same address under another storage id: a vote or an entry for the voter that it was must not be
-/// answered, or it would count for data that is gone. Ratis itself compares the group alone. Its
-/// client and administration services are closed to the network as well. What appends to a group's
-/// log and what elects goes in one at a time. Heartbeats of many groups at once, and questions for
-/// terms, come in beside it.
+/// A guard before the Raft port, which turns away what is not meant for this replica. A node whose
+/// disk was replaced comes back at the same address under another storage id: a vote or an entry
+/// for the voter that it was must not be answered, or it would count for data that is gone. Ratis
+/// itself compares the group alone. Its client and administration services are closed to the
+/// network as well. What appends to a group's log and what elects goes in one at a time. Heartbeats
+/// of many groups at once, and questions for terms, come in beside it.
 ///
 /// A leader's entries are taken on the thread of the network that brings them where that need not
 /// wait; all else that may have to is left to others.

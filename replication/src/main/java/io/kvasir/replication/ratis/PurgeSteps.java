@@ -1,7 +1,7 @@
 package io.kvasir.replication.ratis;
 
-/// Lets a log go a little at a time. To delete many of its files at once holds its writer up, in
-/// all replicas together, for they flush, and purge, at the same entry.
+/// The steps in which a log is purged, a little at a time. To delete many of its files at once
+/// holds its writer up, in all replicas together, for they flush, and purge, at the same entry.
 final class PurgeSteps {
     /// Into which what may go is divided, one for each tick.
     static final int STEPS = 50;

@@ -9,8 +9,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.segmented.SharedLog;
 import org.apache.ratis.util.ProtoUtils;
 
-/// Which of its leader's requests a replica takes without waiting for the disk. It follows in that
-/// term, so that nothing of it has to be made durable first, and its log has room for all of it.
+/// The rule for which of its leader's requests a replica takes without waiting for the disk. It
+/// follows in that term, so that nothing of it has to be made durable first, and its log has room
+/// for all of it.
 final class QuickAppends implements Predicate<AppendEntriesRequestProto> {
     // Far less than half of what a log has room for.
     private static final int BYTES_MAX = 64 << 10;

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 
-/// Which of a log's applied entries stay on the heap: the newest, up to so many bytes, counted in
+/// The applied entries of a log that stay on the heap: the newest, up to so many bytes, counted in
 /// pieces. Of the turns in which they are applied.
 final class RecentEntries {
     static final long PIECE_BYTES = 64 << 10;

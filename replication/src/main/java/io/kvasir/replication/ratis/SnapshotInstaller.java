@@ -17,8 +17,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Pulls copies of state for all groups of the process, a few at a time. A leader repeats its call
-/// at once when a pull fails, so the failure is told only after a pause.
+/// The installer of snapshots for all groups of the process, which pulls a few at a time. A leader
+/// repeats its call at once when a pull fails, so the failure is told only after a pause.
 final class SnapshotInstaller {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
     private static final int PAUSE_DOUBLINGS_MAX = 5;

@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends a leader's log to one follower (decision 25). An entry goes out on the thread that has put
-/// it into the log, and answers are taken on the threads of the network. This appender's own thread
-/// does what may have to wait: it sends heartbeats that are due and entries that have left the
-/// heap, calls followers to install, and deals with whatever went wrong.
+/// The sender of a leader's log to one follower (decision 25). An entry goes out on the thread that
+/// has put it into the log, and answers are taken on the threads of the network. This appender's
+/// own thread does what may have to wait: it sends heartbeats that are due and entries that have
+/// left the heap, calls followers to install, and deals with whatever went wrong.
 @SuppressWarnings("ReferenceEquality") // streams are who they are
 final class StreamLogAppender extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(StreamLogAppender.class);

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks other servers for the terms of replicas there, on one stream to each that the groups led
-/// here share. What is not answered soon is told of, so that others can be asked; what is not
-/// answered at all is left to Ratis's heartbeats.
+/// The client of [TermService]. It asks other servers for the terms of replicas there, on one
+/// stream to each that the groups led here share. What is not answered soon is told of, so that
+/// others can be asked; what is not answered at all is left to Ratis's heartbeats.
 ///
 /// With a stream for each thread of the network no second one would be woken, and a lone reader
 /// answered a fifth sooner; but now and then each of its reads then took twice as long.

@@ -16,9 +16,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
-/// Tells leaders the terms that replicas here are in, for their read fences. A replica that votes
-/// for another leader is in that one's term before it answers the vote, and never goes back: where
-/// it is in none later than a leader's, it has elected nobody since.
+/// The service that tells leaders the terms that replicas here are in, for their read fences. A
+/// replica that votes for another leader is in that one's term before it answers the vote, and
+/// never goes back: where it is in none later than a leader's, it has elected nobody since.
 final class TermService {
     static final String NAME = "kvasir.replication.Terms";
 

@@ -1,7 +1,8 @@
 package io.kvasir.replication.ratis;
 
-/// Decides when a leader that no majority answers steps down. Ratis checks that only while nothing
-/// is written, so a trickle of writes would keep an isolated leader in office for ever.
+/// Raft's check of the quorum: the rule for when a leader that no majority answers steps down.
+/// Ratis checks that only while nothing is written, so a trickle of writes would keep an isolated
+/// leader in office for ever.
 final class Watchdog {
     private final long silenceNanosMax;
     private final long repeatNanos;

@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs requests against partitions. What its runs share, and their entry.
+/// The entry to all runs of requests against partitions, with what these share.
 public final class Execution {
     /// A partition's part of a batch with more bytes than this is sent in several requests.
     static final long GROUP_BYTES_MAX = 4L * 1024 * 1024;

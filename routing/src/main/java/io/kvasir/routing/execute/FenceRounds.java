@@ -11,10 +11,10 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Passes fences before global indexes, for many readers at once: those who come before a round
-/// begins share it, so what it costs does not grow with them. A round begins when the last one has
-/// ended, or has taken a while: an index that lags has several under way, and a reader waits for
-/// the lag once.
+/// The rounds in which fences before global indexes are passed for many readers at once: those who
+/// come before a round begins share it, so what it costs does not grow with them. A round begins
+/// when the last one has ended, or has taken a while: an index that lags has several under way, and
+/// a reader waits for the lag once.
 public final class FenceRounds {
     static final int ROUNDS_MAX = 16;
     static final long APART_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -5,7 +5,7 @@ import io.kvasir.proto.internal.v1.Lock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Finds out what locks that a strong read met hide.
+/// A resolver of the locks that a strong read has met: it finds out what they hide.
 @FunctionalInterface
 public interface LockSettler {
     /// What became of locks.

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Reads the first part of a range, as one partition holds it: again and again, elsewhere or later,
-/// until it is answered or time is up.
+/// A read of the first part of a range, as one partition holds it. It is repeated, elsewhere or
+/// later, until it is answered or time is up.
 final class PartRead {
     /// @param part of the range asked for, which the partition held whole
     record Answer(KeyRange part, Partition partition, ReadResponse reply) {}

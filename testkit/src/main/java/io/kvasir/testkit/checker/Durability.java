@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// At the end each key holds its last acknowledged write, or one that ran beside or after it. Needs
-/// a final read of every key that was written.
+/// A checker that at the end each key holds its last acknowledged write, or one that ran beside or
+/// after it. Needs a final read of every key that was written.
 public final class Durability implements Checker {
     @Override
     public String name() {

@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Whether items were there until their time had come, and gone soon after. Each is written again
-/// and again, never deleted by anybody; times are those of a true clock, in milliseconds where not
-/// said otherwise.
+/// A checker that items were there until their time had come, and gone soon after. Each is written
+/// again and again, never deleted by anybody; times are those of a true clock, in milliseconds
+/// where not said otherwise.
 public final class ExpiryTimes {
     /// Of an item that expires, in a cluster without faults.
     public static final Duration DELETED_WITHIN = Duration.ofSeconds(60);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Searches one key's history for an order of its operations that keeps real time and fits the
+/// A search of one key's history for an order of its operations that keeps real time and fits the
 /// model: Wing and Gong's search, in Lowe's just-in-time form. It walks invocations and completions
 /// by time with every configuration reachable so far (a state, and which open operations took
 /// effect), each kept once; an operation is placed only when a completion asks for it, and a

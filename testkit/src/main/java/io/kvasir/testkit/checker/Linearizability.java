@@ -10,8 +10,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Each key's writes and strong reads took effect one at a time, each between its invocation and
-/// its completion. Unknown outcomes took effect at some time after their invocation, or never.
+/// A checker that each key's writes and strong reads took effect one at a time, each between its
+/// invocation and its completion. Unknown outcomes took effect at some time after their invocation,
+/// or never.
 public final class Linearizability implements Checker {
     /// @param configurationsMax held at once for one key
     /// @param stepsPerKeyMax of the search; past it the verdict is undecided

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Every observed map tiles the key space: no gap, no overlap. A partition's epoch means one range,
-/// whoever shows it, and never falls at one source for any of its keys. A cache that has heard of a
-/// split from the child alone shows what is left of the parent, under its old epoch; from the
-/// parent alone, beside the parent what it has left, under its old epoch too.
+/// A checker that every observed map tiles the key space: no gap, no overlap. A partition's epoch
+/// means one range, whoever shows it, and never falls at one source for any of its keys. A cache
+/// that has heard of a split from the child alone shows what is left of the parent, under its old
+/// epoch; from the parent alone, beside the parent what it has left, under its old epoch too.
 public final class MapTiling implements Checker {
     private record Version(PartitionId partition, Epoch epoch) {}
 

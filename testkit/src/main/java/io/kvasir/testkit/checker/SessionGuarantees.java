@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Within one client, a session or strong read sees what the client wrote and read before: read
-/// your writes, monotonic reads. Versions and log indexes in the replies decide, and where they say
-/// none the values.
+/// A checker that, within one client, a session or strong read sees what the client wrote and read
+/// before: read your writes, monotonic reads. Versions and log indexes in the replies decide, and
+/// where they say none the values.
 public final class SessionGuarantees implements Checker {
     @Override
     public String name() {
