@@ -21,6 +21,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ElectionTimer;
 import org.apache.ratis.server.impl.LeaderLog;
+import org.apache.ratis.server.impl.Roles;
 import org.apache.ratis.server.impl.SharedLogs;
 import org.apache.ratis.server.impl.SharedThreads;
 import org.apache.ratis.server.impl.SharedUpdater;
@@ -372,7 +373,7 @@ final class RatisLog implements ReplicatedLog {
             SharedLogs.writeBy(context.writer(), opened, () -> raiseCommitIndex(opened));
             SharedUpdater.install(opened, adapter, context.appliers());
             SharedThreads.runBy(context.answering(), opened);
-            ElectionTimer.install(opened);
+            Roles.install(opened);
             division = opened;
         }
 

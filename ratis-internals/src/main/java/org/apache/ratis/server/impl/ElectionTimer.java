@@ -1,15 +1,9 @@
 package org.apache.ratis.server.impl;
 
-import io.kvasir.replication.internals.PrivatePart;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.Timestamp;
-import org.jspecify.annotations.Nullable;
 
 /// The election timer of a follower, without a thread: a clock that all replicas of a server share
 /// looks whether the follower has waited for its leader for too long (decision 28). Ratis has a
@@ -35,12 +29,6 @@ public final class ElectionTimer extends FollowerState {
         this.lookedNanos = nowNanos;
         this.heard = getLastRpcTime();
         waitSince(nowNanos);
-    }
-
-    /// Has a replica wait for its leaders this way, before it has started.
-    public static void install(RaftServer.Division replica) {
-        RaftServerImpl server = (RaftServerImpl) replica;
-        PrivatePart.REPLICA_ROLE.set(server, new Role(server.getId()));
     }
 
     /// From the clock, some times in each timeout. Never waits.
@@ -96,33 +84,6 @@ public final class ElectionTimer extends FollowerState {
                 replica.getLeaderElectionMetrics().onLeaderElectionTimeout();
                 replica.changeToCandidate(false);
             }
-        }
-    }
-
-    private static final class Role extends RoleInfo {
-        private final AtomicReference<@Nullable FollowerState> follower = new AtomicReference<>();
-
-        Role(RaftPeerId self) {
-            super(self);
-        }
-
-        @Override
-        Optional<FollowerState> getFollowerState() {
-            return Optional.ofNullable(follower.get());
-        }
-
-        @Override
-        void startFollowerState(RaftServerImpl replica, Object reason) {
-            FollowerState next = new ElectionTimer(replica, reason, System.nanoTime());
-            if (!follower.compareAndSet(null, next)) {
-                throw new IllegalStateException(replica.getMemberId() + " follows already");
-            }
-        }
-
-        @Override
-        CompletableFuture<Void> shutdownFollowerState() {
-            follower.set(null);
-            return CompletableFuture.completedFuture(null);
         }
     }
 }

@@ -1,0 +1,127 @@
+package org.apache.ratis.server.impl;
+
+import java.io.IOException;
+import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.server.impl.LeaderElection.ConfAndTerm;
+import org.apache.ratis.server.impl.LeaderElection.Phase;
+import org.apache.ratis.server.impl.LeaderElection.ResultAndTerm;
+import org.apache.ratis.server.impl.LeaderElection.ServerInterface;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.TimeDuration;
+
+/// A replica as one of its elections sees it. Term, vote and role change under the replica's lock,
+/// and only while that election lasts. Ratis locks its view of the replica instead, which nobody
+/// else does: a candidate could vote for itself while it voted for another, both writing one file.
+final class Candidacy implements ServerInterface {
+    private final RaftServerImpl replica;
+    private final ServerInterface plain;
+    private volatile boolean ended;
+
+    Candidacy(RaftServerImpl replica) {
+        this.replica = replica;
+        this.plain = ServerInterface.get(replica);
+    }
+
+    /// After the election was shut down, so that it takes a refusal for no fault.
+    void end() {
+        ended = true;
+    }
+
+    @Override
+    public ConfAndTerm initElection(Phase phase) throws IOException {
+        synchronized (replica) {
+            if (ended) {
+                throw new IOException(replica.getMemberId() + " is no candidate any more");
+            }
+            return plain.initElection(phase);
+        }
+    }
+
+    @Override
+    public void changeToLeader() {
+        synchronized (replica) {
+            if (!ended) {
+                plain.changeToLeader();
+            }
+        }
+    }
+
+    @Override
+    public void rejected(long term, ResultAndTerm result) throws IOException {
+        synchronized (replica) {
+            if (!ended) {
+                plain.rejected(term, result);
+            }
+        }
+    }
+
+    // --- as Ratis does
+
+    @Override
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        return plain.requestVote(request);
+    }
+
+    @Override
+    public RaftGroupMemberId getMemberId() {
+        return plain.getMemberId();
+    }
+
+    @Override
+    public boolean isAlive() {
+        return plain.isAlive();
+    }
+
+    @Override
+    public boolean isCandidate() {
+        return plain.isCandidate();
+    }
+
+    @Override
+    public long getCurrentTerm() {
+        return plain.getCurrentTerm();
+    }
+
+    @Override
+    public long getLastCommittedIndex() {
+        return plain.getLastCommittedIndex();
+    }
+
+    @Override
+    public TermIndex getLastEntry() {
+        return plain.getLastEntry();
+    }
+
+    @Override
+    public boolean isPreVoteEnabled() {
+        return plain.isPreVoteEnabled();
+    }
+
+    @Override
+    public void shutdown() {
+        plain.shutdown();
+    }
+
+    @Override
+    public Timekeeper getLeaderElectionTimer() {
+        return plain.getLeaderElectionTimer();
+    }
+
+    @Override
+    public void onNewLeaderElectionCompletion() {
+        plain.onNewLeaderElectionCompletion();
+    }
+
+    @Override
+    public TimeDuration getRandomElectionTimeout() {
+        return plain.getRandomElectionTimeout();
+    }
+
+    @Override
+    public ThreadGroup getThreadGroup() {
+        return plain.getThreadGroup();
+    }
+}

@@ -1,0 +1,67 @@
+package org.apache.ratis.server.impl;
+
+import io.kvasir.replication.internals.PrivatePart;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/// The roles of a replica, with an [ElectionTimer] for a follower and a [Candidacy] for a
+/// candidate. Elections cannot be paused: the service that would order it is closed.
+public final class Roles extends RoleInfo {
+    private final AtomicReference<@Nullable FollowerState> follower = new AtomicReference<>();
+    private final AtomicReference<@Nullable Candidate> candidate = new AtomicReference<>();
+
+    private record Candidate(Candidacy candidacy, LeaderElection election) {}
+
+    private Roles(RaftPeerId self) {
+        super(self);
+    }
+
+    /// Before the replica has started.
+    public static void install(RaftServer.Division replica) {
+        PrivatePart.REPLICA_ROLE.set(replica, new Roles(replica.getId()));
+    }
+
+    @Override
+    Optional<FollowerState> getFollowerState() {
+        return Optional.ofNullable(follower.get());
+    }
+
+    @Override
+    void startFollowerState(RaftServerImpl replica, Object reason) {
+        FollowerState next = new ElectionTimer(replica, reason, System.nanoTime());
+        if (!follower.compareAndSet(null, next)) {
+            throw new IllegalStateException(replica.getMemberId() + " follows already");
+        }
+    }
+
+    @Override
+    CompletableFuture<Void> shutdownFollowerState() {
+        follower.set(null);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    void startLeaderElection(RaftServerImpl replica, boolean force) {
+        Candidacy candidacy = new Candidacy(replica);
+        Candidate next = new Candidate(candidacy, LeaderElection.newInstance(candidacy, force));
+        if (!candidate.compareAndSet(null, next)) {
+            throw new IllegalStateException(replica.getMemberId() + " is a candidate already");
+        }
+        next.election().start();
+    }
+
+    @Override
+    CompletableFuture<Void> shutdownLeaderElection() {
+        Candidate last = candidate.getAndSet(null);
+        if (last == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> stopped = last.election().shutdown();
+        last.candidacy().end();
+        return stopped;
+    }
+}
