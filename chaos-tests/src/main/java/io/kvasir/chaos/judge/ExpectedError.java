@@ -28,8 +28,8 @@ enum ExpectedError {
             FaultKind.TORN_LOG,
             FaultKind.FLIPPED_LOG,
             FaultKind.FLIPPED_JOURNAL),
-    /// What was damaged may be read much later.
-    DAMAGED_TABLE("[Dd]amaged|Corruption", FaultKind.FLIPPED_TABLE),
+    /// What was damaged may be read much later. A store that is dropped for it leaves its log.
+    DAMAGED_TABLE("[Dd]amaged|Corruption|has a log but no store", FaultKind.FLIPPED_TABLE),
     /// A build that may not open the data ends, and others leave it out. The first release also
     /// complains where a peer asks a replica that it closes.
     OTHER_BUILD(

@@ -60,6 +60,19 @@ class ServerErrorsTest {
                 .isFalse();
     }
 
+    @Test
+    void aLogMayLackItsStoreOnlyWhereATableWasDamaged() {
+        String lost =
+                "level=ERROR logger=Replicas msg=\"partition p3 has a log but no store here\"";
+        FaultRecord flip =
+                new FaultRecord(
+                        FaultKind.FLIPPED_TABLE, "node-2", 100 * S, 110 * S, "", Optional.empty());
+        Complaint complaint = new Complaint("node-2", 105 * S, lost);
+        assertThat(ServerErrors.check(1, List.of(), List.of(complaint), List.of(flip)).holds())
+                .isTrue();
+        assertThat(logged("node-2", 105, lost).holds()).isFalse();
+    }
+
     private static Verdict logged(String server, long second, String text) {
         return ServerErrors.check(
                 1, List.of(), List.of(new Complaint(server, second * S, text)), List.of(FAULT));
