@@ -3,6 +3,7 @@ package io.kvasir.chaos.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
@@ -24,42 +25,71 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/// Operations that share an entry are evaluated one after the other, which may take long.
+/// When the operations of an entry get their versions.
 class VersionsOfOneEntryTest {
     private static final KeyspaceId TABLE = new KeyspaceId(0x80000001);
 
+    private final Simulation simulation = new Simulation(new Seed(1));
+    private final AtomicLong wallMs = new AtomicLong(1_800_000_000_000L);
+
+    /// They are evaluated one after the other, which may take long.
     @Test
     void eachOperationIsDatedWhenItIsEvaluated() {
-        Simulation simulation = new Simulation(new Seed(1));
-        AtomicLong wallMs = new AtomicLong(1_800_000_000_000L);
         // A second passes from one look at the clock to the next.
-        ProposerClock clock =
-                new ProposerClock(simulation::nanoTime, () -> wallMs.addAndGet(1000), () -> 0);
+        Replica leader =
+                leader(
+                        new ProposerClock(
+                                simulation::nanoTime, () -> wallMs.addAndGet(1000), () -> 0));
+
+        WriteReply reply = write(leader, put("one"), put("two"));
+
+        assertThat(reply.outcomes()).hasOnlyElementsOfType(WriteOutcome.Done.class);
+        List<Long> versions =
+                reply.outcomes().stream()
+                        .map(outcome -> ((WriteOutcome.Done) outcome).version())
+                        .toList();
+        assertThat(HybridTime.millis(versions.getLast()) - HybridTime.millis(versions.getFirst()))
+                .isGreaterThanOrEqualTo(1000);
+    }
+
+    /// A node can be elected before it has been told the time.
+    @Test
+    void noneIsDatedBeforeTheClockIsSet() {
+        AtomicBoolean isSet = new AtomicBoolean();
+        Replica leader =
+                leader(new ProposerClock(simulation::nanoTime, wallMs::get, () -> 0, isSet::get));
+
+        assertThat(write(leader, put("one")).outcomes().getFirst())
+                .isInstanceOfSatisfying(
+                        WriteOutcome.Failed.class,
+                        failed -> assertThat(failed.code()).isEqualTo(ErrorCode.REJECTED));
+        isSet.set(true);
+        assertThat(write(leader, put("one")).outcomes().getFirst())
+                .isInstanceOf(WriteOutcome.Done.class);
+    }
+
+    private Replica leader(ProposerClock clock) {
         SimulatedNodes nodes =
                 new SimulatedNodes(
                         simulation, ClusterOptions.DEFAULT, true, _ -> clock, "a", "b", "c");
         simulation.runUntil(() -> !nodes.leaders().isEmpty(), SimulatedNodes.SOON);
         // Until its proposer has heard of it.
         simulation.runFor(Duration.ofSeconds(1));
-        Replica leader = nodes.leaders().getFirst();
+        return nodes.leaders().getFirst();
+    }
 
+    private WriteReply write(Replica leader, WriteCommand... commands) {
         CompletableFuture<WriteReply> reply =
                 leader.proposer()
                         .submit(
-                                List.of(put("one"), put("two")),
+                                List.of(commands),
                                 simulation.nanoTime() + SimulatedNodes.SOON.toNanos());
-
         assertThat(simulation.runUntil(reply::isDone, SimulatedNodes.SOON)).isTrue();
-        assertThat(reply.join().outcomes()).hasOnlyElementsOfType(WriteOutcome.Done.class);
-        List<Long> versions =
-                reply.join().outcomes().stream()
-                        .map(outcome -> ((WriteOutcome.Done) outcome).version())
-                        .toList();
-        assertThat(HybridTime.millis(versions.getLast()) - HybridTime.millis(versions.getFirst()))
-                .isGreaterThanOrEqualTo(1000);
+        return reply.join();
     }
 
     private static WriteCommand put(String name) {

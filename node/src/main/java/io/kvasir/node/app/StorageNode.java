@@ -68,7 +68,11 @@ public final class StorageNode implements AutoCloseable {
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int PROPOSER_THREADS = Math.max(2, CORES);
     private static final int READ_THREADS = Math.max(4, 2 * CORES);
-    private static final Duration REPORT_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration REPORT_PATIENCE = Duration.ofSeconds(10);
+
+    /// The first call of a process can take all of its time before it is sent.
+    private static final int FIRST_REPORTS_MAX = 2;
+
     private static final Duration TOKEN_SWEEPS = Duration.ofSeconds(10);
     private static final Duration EXPIRY_SWEEPS = Duration.ofSeconds(1);
     private static final Duration COUNT_SWEEPS = Duration.ofSeconds(1);
@@ -103,6 +107,9 @@ public final class StorageNode implements AutoCloseable {
 
     /// Done when a control plane has answered, or could not be asked.
     private final CountDownLatch reported = new CountDownLatch(1);
+
+    /// Of the heartbeats' thread.
+    private long unansweredReports;
 
     private volatile @Nullable ScheduledExecutorService heartbeats;
     private volatile boolean closing;
@@ -232,7 +239,14 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private Optional<String> notReady() {
-        return closing || leaving ? Optional.of("it stops") : Optional.empty();
+        if (closing || leaving) {
+            return Optional.of("it stops");
+        }
+        return hasReported() ? Optional.empty() : Optional.of("it asks for the cluster's time");
+    }
+
+    private boolean hasReported() {
+        return reported.getCount() == 0;
     }
 
     private OptionalInt underReplicated() {
@@ -284,7 +298,10 @@ public final class StorageNode implements AutoCloseable {
                 faults,
                 proposers,
                 new ProposerClock(
-                        System::nanoTime, clusterClock::millis, clusterClock::expirySeconds),
+                        System::nanoTime,
+                        clusterClock::millis,
+                        clusterClock::expirySeconds,
+                        this::hasReported),
                 new ProposerMetrics(registry),
                 membership::level,
                 splits,
@@ -380,7 +397,9 @@ public final class StorageNode implements AutoCloseable {
     /// the node serves all the same.
     private void awaitFirstReport() {
         try {
-            var _ = reported.await(REPORT_PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+            if (!reported.await(REPORT_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+                reported.countDown();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -423,12 +442,20 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private void heartbeat() {
-        if (controlPlane != null) {
-            long askedNanos = System.nanoTime();
-            controlPlane.report(report()).ifPresent(answer -> assign(answer, askedNanos));
+        if (controlPlane == null
+                || reportTo(controlPlane)
+                || ++unansweredReports >= FIRST_REPORTS_MAX) {
+            reported.countDown();
         }
-        reported.countDown();
         orders.round(System.nanoTime());
+    }
+
+    /// @return whether it was answered
+    private boolean reportTo(ControlPlaneLink link) {
+        long askedNanos = System.nanoTime();
+        Optional<HeartbeatResponse> answer = link.report(report());
+        answer.ifPresent(told -> assign(told, askedNanos));
+        return answer.isPresent();
     }
 
     private HeartbeatRequest report() {

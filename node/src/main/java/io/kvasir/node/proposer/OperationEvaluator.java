@@ -80,6 +80,9 @@ final class OperationEvaluator {
                     ErrorCode.DEADLINE_EXCEEDED,
                     "the deadline passed while the write waited; it was not begun");
         }
+        if (!clock.isSet().getAsBoolean()) {
+            return Refusals.rejected("the node has just started, and asks for the cluster's time");
+        }
         if (state.isSealed()) {
             return Refusals.rejected("partition " + state.partition() + " is about to be absorbed");
         }

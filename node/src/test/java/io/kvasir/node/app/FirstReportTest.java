@@ -3,6 +3,7 @@ package io.kvasir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,11 +24,16 @@ class FirstReportTest {
 
     @TempDir Path folder;
 
+    private final AtomicInteger reports = new AtomicInteger();
     private volatile boolean answered;
 
     private final class SlowControlPlane extends ControlPlaneGrpc.ControlPlaneImplBase {
         @Override
         public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> reply) {
+            if (request.hasNode() && reports.incrementAndGet() == 1) {
+                reply.onError(Status.INVALID_ARGUMENT.asRuntimeException());
+                return;
+            }
             CompletableFuture.delayedExecutor(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                     .execute(() -> {
                         answered = request.hasNode();
@@ -38,7 +45,7 @@ class FirstReportTest {
 
     /// Else its own clock, which may be wrong, would date the first writes.
     @Test
-    void aNodeServesOnceItHasAskedForTheClustersTime() throws Exception {
+    void aNodeWaitsForTheClustersTimeThoughItsFirstReportFails() throws Exception {
         try (RpcServer control =
                 RpcServer.start("127.0.0.1", 0, List.of(new SlowControlPlane()), List.of())) {
             String address = "127.0.0.1:" + control.port();
