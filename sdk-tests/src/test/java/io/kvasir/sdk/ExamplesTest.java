@@ -142,7 +142,8 @@ class ExamplesTest {
         desk.close("t1");
         await().untilAsserted(
                         () -> assertThat(desk.waiting("billing")).containsExactly("ticket#t2"));
-        assertThat(desk.agentsWith("nina@example.org")).containsExactly("agent#nina");
+        await().untilAsserted(() ->
+                assertThat(desk.agentsWith("nina@example.org")).containsExactly("agent#nina"));
     }
 
     @Test

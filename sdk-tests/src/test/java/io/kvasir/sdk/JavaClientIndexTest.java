@@ -65,7 +65,10 @@ class JavaClientIndexTest {
                     .untilAsserted(() ->
                             assertThat(stays.query(inParis.descending()))
                                     .containsExactly(later, paris));
-            assertThat(stays.query(inParis.sortKeyBeginsWith("day", AttributeValue.of("2030-02"))))
+            assertThat(
+                            stays.query(
+                                    inParis.sortKeyBeginsWith("day", AttributeValue.of("2030-02"))
+                                            .strong()))
                     .containsExactly(later);
         }
     }
@@ -103,8 +106,8 @@ class JavaClientIndexTest {
                             .sortKey("city", "=", AttributeValue.of("Oslo"))
                             .sortKey("street", "=", AttributeValue.of("A"))
                             .sortKey("number", "<", AttributeValue.of(10))
-                            .index("by-place");
-            await().atMost(WAIT).until(() -> own.query(found).items().size() == 3);
+                            .index("by-place")
+                            .strong();
             assertThat(own.query(found).items())
                     .extracting(item -> item.get("id"))
                     .containsExactly(

@@ -124,20 +124,15 @@ class SecondaryIndexTest {
         await().atMost(WAIT)
                 .until(() -> indexes(table).getFirst().indexStatus() == IndexStatus.ACTIVE);
 
-        List<Integer> found = new ArrayList<>();
-        client.queryPaginator(request ->
-                        request.tableName(table)
-                                .indexName("by-colour")
-                                .limit(7)
-                                .keyConditionExpression("colour = :c")
-                                .expressionAttributeValues(
-                                        Map.of(":c", AttributeValue.fromS("c1"))))
-                .items()
-                .forEach(item -> found.add(Integer.parseInt(item.get("at").n())));
+        await().atMost(WAIT)
+                .untilAsserted(() ->
+                        assertThat(pagedByColour(table))
+                                .hasSize(25)
+                                .doesNotHaveDuplicates()
+                                .allMatch(at -> at % 2 == 1));
         await().atMost(WAIT).until(() -> indexes(table).getFirst().itemCount() == 50);
         // Two key attributes with their names, and the colour.
         assertThat(indexes(table).getFirst().indexSizeBytes()).isBetween(50 * 15L, 50 * 20L);
-        assertThat(found).hasSize(25).doesNotHaveDuplicates().allMatch(at -> at % 2 == 1);
         assertThatThrownBy(() -> put(table, 100, AttributeValue.fromN("7")))
                 .isInstanceOf(DynamoDbException.class)
                 .hasMessageContaining("Type mismatch for Index Key colour Expected: S Actual: N");
@@ -150,6 +145,20 @@ class SecondaryIndexTest {
                                         .build()));
         await().atMost(WAIT).until(() -> indexes(table).isEmpty());
         put(table, 100, AttributeValue.fromN("7"));
+    }
+
+    private List<Integer> pagedByColour(String table) {
+        List<Integer> found = new ArrayList<>();
+        client.queryPaginator(request ->
+                        request.tableName(table)
+                                .indexName("by-colour")
+                                .limit(7)
+                                .keyConditionExpression("colour = :c")
+                                .expressionAttributeValues(
+                                        Map.of(":c", AttributeValue.fromS("c1"))))
+                .items()
+                .forEach(item -> found.add(Integer.parseInt(item.get("at").n())));
+        return found;
     }
 
     private List<GlobalSecondaryIndexDescription> indexes(String table) {
