@@ -22,6 +22,11 @@ class DocumentClientTest {
         assertThat(passed(endpoint, "streams.test.mjs")).contains("pass 1");
     }
 
+    @Test
+    void theJavaScriptSdkUsesIndexes(URI endpoint) throws Exception {
+        assertThat(passed(endpoint, "indexes.test.mjs")).contains("pass 1");
+    }
+
     private static String passed(URI endpoint, String file) throws Exception {
         Node.require();
         Node.Ended tests =
