@@ -256,7 +256,7 @@ public final class StorageNode implements AutoCloseable {
     private Orders orders(Reconciler reconciler) {
         ExecutorService merging =
                 Executors.newSingleThreadExecutor(Thread.ofPlatform().name("merge-", 0).factory());
-        // A merge that breaks off is begun anew.
+        // The next leader goes on with a merge that breaks off.
         parts.add(merging::shutdownNow);
         return new Orders(
                 reconciler,
