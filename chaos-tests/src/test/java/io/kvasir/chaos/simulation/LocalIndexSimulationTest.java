@@ -17,6 +17,14 @@ class LocalIndexSimulationTest {
         }
     }
 
+    /// With this seed a crash keeps a merge's first entry, and takes the writes behind it.
+    @Test
+    void aReplicaThatCrashesAsAMergeBeginsKeepsNoOldPointersOfTheNeighbour() {
+        LocalIndexRun run = new LocalIndexRun(new Seed(0x3841ccaf9d4231eaL));
+        assertThat(run.play()).isInstanceOf(Verdict.Holds.class);
+        assertThat(run.equality()).isInstanceOf(Verdict.Holds.class);
+    }
+
     @Test
     void anItemThatTheIndexMissesIsNoticed() {
         assertThat(new LocalIndexRun(new Seed(1), false).play())

@@ -87,7 +87,17 @@ final class PartitionStateMachine implements StateMachine {
     static @Nullable PartitionStateMachine open(
             PartitionStore store, CopySource copies, FaultHandler faults) {
         PartitionState state = load(store);
-        return state == null ? null : new PartitionStateMachine(store, state, copies, faults);
+        if (state == null) {
+            return null;
+        }
+        finishClearing(store, state);
+        return new PartitionStateMachine(store, state, copies, faults);
+    }
+
+    /// A neighbour's leftovers are cleared by writes behind the entry that begins its merge. A
+    /// crash can take those alone, and a copy can be of the moment before them.
+    private static void finishClearing(PartitionStore store, PartitionState state) {
+        justBegun(state).ifPresent(neighbour -> StraySweeps.clear(store, neighbour));
     }
 
     static @Nullable PartitionState load(PartitionStore store) {
@@ -258,11 +268,14 @@ final class PartitionStateMachine implements StateMachine {
 
     /// The neighbour's range, where an entry begins to absorb it.
     private static Optional<KeyRange> absorbedFrom(PartitionState before, PartitionState after) {
-        return after.merging().orElse(null)
-                                instanceof Merging.Absorbing(_, var range, _, var records, _)
-                        && records == 0
-                        && !after.merging().equals(before.merging())
-                ? Optional.of(range)
+        return after.merging().equals(before.merging()) ? Optional.empty() : justBegun(after);
+    }
+
+    /// The neighbour's range, where an attempt to absorb it has taken in nothing yet.
+    private static Optional<KeyRange> justBegun(PartitionState state) {
+        return state.merging().orElse(null) instanceof Merging.Absorbing absorbing
+                        && absorbing.records() == 0
+                ? Optional.of(absorbing.range())
                 : Optional.empty();
     }
 
@@ -317,6 +330,7 @@ final class PartitionStateMachine implements StateMachine {
                     throw new IllegalStateException(
                             "the copy of partition " + partition() + " is of " + installed);
                 }
+                finishClearing(store, installed);
                 state = installed;
                 visibleDeletes = installed.lastDeletes();
                 applied.set(installed.applied().index());
