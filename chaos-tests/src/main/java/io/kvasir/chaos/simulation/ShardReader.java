@@ -121,13 +121,16 @@ final class ShardReader {
             if (answer == null || answer.hasError()) {
                 return;
             }
-            changes.addAll(answer.getChangesList());
+            // The keys before may have come from a leader that has not heard of a merge yet.
+            answer.getChangesList().stream()
+                    .filter(change -> !isAnswered(shard, at, ItemCodec.fromWire(change.getKey())))
+                    .forEach(changes::add);
             // Others of the last one's version may be missing.
             complete =
                     Math.min(
                             complete,
                             answer.getMore()
-                                    ? changes.getLast().getVersion() - 1
+                                    ? answer.getChangesList().getLast().getVersion() - 1
                                     : answer.getCompleteTo());
             key = rest(held.orElseThrow().range(), shard.range());
         }
@@ -136,6 +139,11 @@ final class ShardReader {
         changes.sort(Comparator.comparingLong(Change::getVersion));
         changes.forEach(this::take);
         next.put(shard.id(), Math.max(from, known + 1));
+    }
+
+    /// @param rest where the keys of the shard begin that nobody has answered for
+    private static boolean isAnswered(Shard shard, Bytes rest, Bytes key) {
+        return shard.range().contains(key) && key.compareTo(rest) < 0;
     }
 
     /// Where the rest of a shard begins; null: there is none.

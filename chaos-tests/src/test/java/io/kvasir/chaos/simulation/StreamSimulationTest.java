@@ -32,6 +32,13 @@ class StreamSimulationTest {
         assertThat(kept.after()).containsExactly(1, 1, 1);
     }
 
+    /// With this seed a reader asks a partition as it was before a merge, and then the whole.
+    @Test
+    void keysThatTwoPartitionsAnswerForAreReadOnce() {
+        assertThat(new StreamRun(new Seed(0x75c4ad1f33c61dbaL)).play())
+                .isInstanceOf(Verdict.Holds.class);
+    }
+
     @Test
     void aClockThatIsAheadMakesNoChangeOld() {
         StreamRun.Kept kept = new StreamRun(new Seed(1)).playWithClocksAhead();
