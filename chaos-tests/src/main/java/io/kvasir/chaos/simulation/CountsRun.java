@@ -1,6 +1,7 @@
 package io.kvasir.chaos.simulation;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
@@ -152,7 +153,8 @@ public final class CountsRun {
                                                 at,
                                                 child,
                                                 peers,
-                                                Counts.divide(state, at, share, view)))),
+                                                Counts.divide(state, at, share, view),
+                                                Level.OF_BUILD))),
                 done -> nodes.simulation.trace("division of " + parent.get().partition() + done));
     }
 

@@ -22,6 +22,14 @@ class GlobalIndexSimulationTest {
                 });
     }
 
+    /// Its partition is divided before it counts or knows rules.
+    @Test
+    void replicasOfAnEarlySplitsChildAreEqual() {
+        GlobalIndexRun run = new GlobalIndexRun(new Seed(0x2b70e1c83bf22604L));
+        assertThat(run.play()).isInstanceOf(Verdict.Holds.class);
+        assertThat(run.equality()).isInstanceOf(Verdict.Holds.class);
+    }
+
     @Test
     void aStrongReadThatDoesNotWaitForTheIndexIsNoticed() {
         long seed = 0;

@@ -117,7 +117,7 @@ final class Divisions {
                 .filter(key -> range.contains(key) && !range.start().equals(key));
     }
 
-    private static CompletableFuture<Boolean> divide(Replica replica, SplitOrder order, Bytes at) {
+    private CompletableFuture<Boolean> divide(Replica replica, SplitOrder order, Bytes at) {
         LOG.info("partition {}: dividing it at {}", replica.partition(), at);
         List<Member> peers = replica.status().members();
         double share =
@@ -139,7 +139,8 @@ final class Divisions {
                                         at,
                                         order.child(),
                                         peers,
-                                        Counts.divide(state, at, share, view));
+                                        Counts.divide(state, at, share, view),
+                                        replicas.level());
                             }
 
                             @Override

@@ -255,7 +255,7 @@ public record PartitionState(
                         SplitManifest made = SplitManifest.decode(put.key(), put.value());
                         long moved = locked == 0 ? 0 : locksWithin.applyAsLong(made.range());
                         locked -= moved;
-                        divided = divided.with(made.applied(position, moved, timeOf(entry)));
+                        divided = divided.with(made.applied(position, moved, timeOf(made, entry)));
                     } else if (put.key().equals(MERGE)) {
                         divided = divided.in(Merging.decode(put.value()));
                     }
@@ -292,9 +292,10 @@ public record PartitionState(
                 divided.merging);
     }
 
-    /// Where a partition counts or knows rules, no server of the released format is left.
-    private long timeOf(Entry entry) {
-        return tables.counted() || !tables.rules().isEmpty()
+    /// Where the leader has dated a split, or a partition counts or knows rules, no server of the
+    /// released format is left.
+    private long timeOf(SplitManifest split, Entry entry) {
+        return split.bornAt() != 0 || tables.counted() || !tables.rules().isEmpty()
                 ? Math.max(hybridTime(), entry.hybridTime())
                 : 0;
     }

@@ -1,6 +1,7 @@
 package io.kvasir.node.partition;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
@@ -17,7 +18,7 @@ import io.kvasir.replication.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.TreeMap;
 
 /// How a partition becomes two. The entry that divides it is the fence: what was evaluated under
 /// the epoch before it takes no effect behind it, so from its index on nothing changes in the
@@ -28,14 +29,28 @@ public final class Splits {
 
     private Splits() {}
 
+    /// The entry that divides a partition which does not count, with all that this build knows.
+    public static List<Mutation> divide(
+            PartitionState state, Epoch epoch, Bytes at, PartitionId child, List<Member> peers) {
+        return divide(state, epoch, at, child, peers, List.of(), Level.OF_BUILD);
+    }
+
     /// The entry that divides.
     ///
     /// @param epoch under which the partition is to be divided: where it is under a later one it
     ///   was
     /// @param at the first key of the child
+    /// @param counts what it does to the counts of tables
+    /// @param level of the cluster, whose replicas all have to read it
     /// @return empty where the partition is no longer so that the order makes sense
     public static List<Mutation> divide(
-            PartitionState state, Epoch epoch, Bytes at, PartitionId child, List<Member> peers) {
+            PartitionState state,
+            Epoch epoch,
+            Bytes at,
+            PartitionId child,
+            List<Member> peers,
+            List<Mutation> counts,
+            Level level) {
         KeyRange range = state.range();
         if (!state.epoch().equals(epoch)
                 || !range.contains(at)
@@ -52,12 +67,16 @@ public final class Splits {
                         peers,
                         LogPosition.NONE,
                         0,
+                        // The released format has no place for it.
+                        level.has(Level.TABLE_RULES) ? Math.max(1, state.hybridTime()) : 0,
                         List.of(),
+                        new TreeMap<>(),
                         Phase.SEED);
         // Before the split: the child is born with them.
         List<Mutation> mutations = new ArrayList<>(shards(state, at, child));
         mutations.add(left.descriptorMutation());
         mutations.add(manifest.mutation());
+        mutations.addAll(counts);
         return mutations;
     }
 
@@ -73,20 +92,6 @@ public final class Splits {
                 .filter(rules -> !state.tables().rules(table).equals(Optional.of(rules)))
                 .<List<Mutation>>map(rules -> List.of(rules.mutation(table)))
                 .orElse(List.of());
-    }
-
-    /// The same with what it does to counts.
-    public static List<Mutation> divide(
-            PartitionState state,
-            Epoch epoch,
-            Bytes at,
-            PartitionId child,
-            List<Member> peers,
-            List<Mutation> counts) {
-        List<Mutation> mutations = divide(state, epoch, at, child, peers);
-        return mutations.isEmpty()
-                ? mutations
-                : Stream.concat(mutations.stream(), counts.stream()).toList();
     }
 
     /// The split will never happen: its epoch is taken, which ends the order.

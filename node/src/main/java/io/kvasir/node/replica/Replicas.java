@@ -155,6 +155,11 @@ public final class Replicas {
         }
     }
 
+    /// Of the cluster: nothing above it is stored.
+    public Level level() {
+        return level.get();
+    }
+
     /// How many more this node has memory for.
     public int room() {
         return server.room();

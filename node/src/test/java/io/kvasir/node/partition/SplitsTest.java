@@ -3,6 +3,7 @@ package io.kvasir.node.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.key.KeyRange;
@@ -110,8 +111,29 @@ class SplitsTest {
         assertThat(child.hybridTime()).isEqualTo(state.hybridTime());
     }
 
+    @Test
+    void theChildIsTheSameHoweverFarItsParentHasGoneOn() {
+        PartitionState early = divided(0);
+        Entry write = new Entry(4, 2, 1, early.epoch(), 99, List.of());
+        PartitionState late = apply(early, new LogPosition(4, 12), write).state();
+
+        assertThat(late.hybridTime()).isEqualTo(99);
+        assertThat(late.child(late.pendingSplits().getFirst()))
+                .isEqualTo(early.child(early.pendingSplits().getFirst()));
+    }
+
+    @Test
+    void aSplitHasNoTimeWhileServersOfTheFirstReleaseHaveToReadIt() {
+        assertThat(divided(0, Level.FIRST).pendingSplits().getFirst().bornAt()).isZero();
+    }
+
     private PartitionState divided(long locksOfTheChild) {
-        List<Mutation> mutations = Splits.divide(whole, Epoch.FIRST, CUT, CHILD, PEERS);
+        return divided(locksOfTheChild, Level.OF_BUILD);
+    }
+
+    private PartitionState divided(long locksOfTheChild, Level level) {
+        List<Mutation> mutations =
+                Splits.divide(whole, Epoch.FIRST, CUT, CHILD, PEERS, List.of(), level);
         PartitionState locked =
                 whole.after(new LogPosition(4, 10), locking(locksOfTheChild), r -> 0);
         Entry entry = new Entry(4, 1, locked.numberWithin(4), Epoch.FIRST, 8, mutations);
