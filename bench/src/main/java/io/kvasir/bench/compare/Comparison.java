@@ -177,7 +177,7 @@ final class Comparison {
     private void takeTurns(List<Target> cluster, Workload workload, Turn turn) throws Exception {
         for (Target target : cluster) {
             letRun(target);
-            Answering.await(target, ANSWER_PATIENCE, () -> {});
+            Answering.await(target, ANSWER_PATIENCE, target::checkRunning);
             try (Store store = target.connect()) {
                 String whyNot = store.whyNot(workload);
                 if (whyNot.isEmpty()) {

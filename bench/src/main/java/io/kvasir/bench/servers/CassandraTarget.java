@@ -83,7 +83,12 @@ final class CassandraTarget implements Target {
             // One after the other: nodes that join at once get in each other's way.
             Answering.awaitConnection(this, READY_PATIENCE, node::checkRunning);
         }
-        Answering.await(this, READY_PATIENCE, () -> nodes.forEach(ChildProcess::checkRunning));
+        Answering.await(this, READY_PATIENCE, this::checkRunning);
+    }
+
+    @Override
+    public void checkRunning() {
+        nodes.forEach(ChildProcess::checkRunning);
     }
 
     /// Cassandra 5 runs on 11 and 17, not on what Kvasir runs on.

@@ -55,7 +55,12 @@ final class EtcdTarget implements Target {
                             command(etcd, i, folder, endpoint, peers.get(i), cluster.toString()),
                             Map.of()));
         }
-        Answering.await(this, READY_PATIENCE, () -> members.forEach(ChildProcess::checkRunning));
+        Answering.await(this, READY_PATIENCE, this::checkRunning);
+    }
+
+    @Override
+    public void checkRunning() {
+        members.forEach(ChildProcess::checkRunning);
     }
 
     private static List<String> command(

@@ -84,7 +84,8 @@ final class MongoDbTarget implements Target {
                         Map.of()));
     }
 
-    private void checkRunning() {
+    @Override
+    public void checkRunning() {
         members.forEach(ChildProcess::checkRunning);
     }
 

@@ -74,7 +74,12 @@ final class PostgresTarget implements Target {
                         "application_name=standby"));
         servers.add(server("postgres-standby", home, standby, standbyPort, ""));
         awaitConnection(standbyPort);
-        Answering.await(this, READY_PATIENCE, () -> servers.forEach(ChildProcess::checkRunning));
+        Answering.await(this, READY_PATIENCE, this::checkRunning);
+    }
+
+    @Override
+    public void checkRunning() {
+        servers.forEach(ChildProcess::checkRunning);
     }
 
     private ChildProcess server(String name, Path home, Path data, int port, String standbys) {

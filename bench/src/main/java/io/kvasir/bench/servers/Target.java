@@ -21,6 +21,10 @@ public interface Target {
         return pids();
     }
 
+    /// @throws IllegalStateException where one of its servers is known to have ended, with the end
+    ///   of its log
+    default void checkRunning() {}
+
     /// A new client.
     Store connect() throws Exception;
 
