@@ -29,6 +29,7 @@ import io.kvasir.node.store.rocksdb.RocksNodeStore;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
+import io.kvasir.replication.log.Burst;
 import io.kvasir.replication.log.TurnQueue;
 import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
@@ -296,7 +297,7 @@ public final class StorageNode implements AutoCloseable {
                 new GrpcCopySource(this::addressOf, membership.cluster()),
                 parts.add(new GrpcLeaderFence(this::addressOf, membership.cluster())),
                 faults,
-                proposers,
+                Burst.passingOn(proposers),
                 new ProposerClock(
                         System::nanoTime,
                         clusterClock::millis,

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +71,8 @@ public final class LogWriter implements Closeable {
     private final Listener listener;
     private final LogBatch batch;
     private final SyncJournal journal;
-    private final BlockingQueue<Turn> asked = new TurnQueue<>();
+    private final BlockingQueue<List<Turn>> asked = new TurnQueue<>();
+    private final Consumer<List<Turn>> asker = this::ask;
     private final List<Turn> taken = new ArrayList<>();
     private final Turn last = new Turn(new Nothing());
     private final Set<String> fresh = ConcurrentHashMap.newKeySet();
@@ -107,11 +109,26 @@ public final class LogWriter implements Closeable {
             this.log = log;
         }
 
-        /// There is something to write.
+        /// There is something to write. In a burst the writer hears of it at the end.
         public void ask() {
-            if (waits.compareAndSet(false, true)) {
-                asked.add(this);
+            Burst.gather(asker, this);
+        }
+
+        /// For whoever is going to wait for the writer.
+        public void askNow() {
+            LogWriter.this.ask(List.of(this));
+        }
+    }
+
+    private void ask(List<Turn> turns) {
+        List<Turn> unqueued = new ArrayList<>(turns.size());
+        for (Turn turn : turns) {
+            if (turn.waits.compareAndSet(false, true)) {
+                unqueued.add(turn);
             }
+        }
+        if (!unqueued.isEmpty()) {
+            asked.add(unqueued);
         }
     }
 
@@ -162,16 +179,18 @@ public final class LogWriter implements Closeable {
             batch.clear();
             List<Turn> more = write();
             if (sync()) {
-                taken.forEach(turn -> attempt(turn, turn.log::synced));
+                Burst.run(() -> taken.forEach(turn -> attempt(turn, turn.log::synced)));
             }
-            more.forEach(Turn::ask);
+            ask(more);
         } while (!taken.contains(last));
     }
 
     private List<Turn> write() {
         List<Turn> more = new ArrayList<>();
-        taken.add(take());
-        asked.drainTo(taken);
+        List<List<Turn>> all = new ArrayList<>();
+        all.add(take());
+        asked.drainTo(all);
+        all.forEach(taken::addAll);
         for (Turn turn : taken) {
             turn.waits.set(false);
             attempt(
@@ -185,7 +204,7 @@ public final class LogWriter implements Closeable {
         return more;
     }
 
-    private Turn take() {
+    private List<Turn> take() {
         while (true) {
             try {
                 return asked.take();
@@ -241,7 +260,7 @@ public final class LogWriter implements Closeable {
     /// After all logs were closed.
     @Override
     public void close() throws IOException {
-        last.ask();
+        last.askNow();
         try {
             boolean ended = thread.join(CLOSE_TIME_MAX);
             housekeeping.shutdown();

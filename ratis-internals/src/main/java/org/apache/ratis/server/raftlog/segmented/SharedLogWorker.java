@@ -194,6 +194,15 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
     }
 
     private Task add(Task task) {
+        if (!waiting.offer(task)) {
+            turns.askNow();
+            awaitRoom(task);
+        }
+        turns.ask();
+        return task;
+    }
+
+    private void awaitRoom(Task task) {
         boolean interrupted = false;
         while (true) {
             try {
@@ -211,8 +220,6 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
-        turns.ask();
-        return task;
     }
 
     @Override
@@ -222,7 +229,7 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
             end();
             return;
         }
-        turns.ask();
+        turns.askNow();
         try {
             closed.get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
             purged.get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
