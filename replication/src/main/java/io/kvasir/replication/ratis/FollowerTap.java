@@ -8,6 +8,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
@@ -39,6 +40,7 @@ final class FollowerTap implements LeaderState {
     private final LeaderState leadership;
     private final FollowerInfo follower;
     private final FollowerTaps taps;
+    private final AppendRequests requests;
     private final ArrayDeque<SentRound> sent = new ArrayDeque<>();
     private volatile @Nullable StreamLogAppender appender;
     private volatile long sentRound = -1;
@@ -50,7 +52,13 @@ final class FollowerTap implements LeaderState {
     private volatile long installBeganNanos;
     private volatile long installsNanos;
 
-    FollowerTap(LeaderState leadership, FollowerInfo follower, FollowerTaps taps, long nowNanos) {
+    FollowerTap(
+            RaftServer.Division replica,
+            LeaderState leadership,
+            FollowerInfo follower,
+            FollowerTaps taps,
+            long nowNanos) {
+        this.requests = new AppendRequests(replica, leadership, follower);
         this.leadership = leadership;
         this.follower = follower;
         this.taps = taps;
@@ -157,7 +165,7 @@ final class FollowerTap implements LeaderState {
     void heartbeatTaken(long followerCommit) {
         heartbeatPending = false;
         contactNanos = System.nanoTime();
-        leadership.onFollowerCommitIndex(follower, followerCommit);
+        onFollowerCommitIndex(follower, followerCommit);
     }
 
     @Override
@@ -176,7 +184,7 @@ final class FollowerTap implements LeaderState {
                 }
             }
         }
-        return leadership.newAppendEntriesRequestProto(to, entries, previous, callId);
+        return requests.of(entries, previous, callId);
     }
 
     @Override
@@ -219,9 +227,10 @@ final class FollowerTap implements LeaderState {
         return leadership.onFollowerTerm(from, followerTerm);
     }
 
+    /// Ratis would go on to tell clients that watch the log, of which there are none.
     @Override
     public void onFollowerCommitIndex(FollowerInfo from, long commitIndex) {
-        leadership.onFollowerCommitIndex(from, commitIndex);
+        from.updateCommitIndex(commitIndex);
     }
 
     @Override

@@ -30,7 +30,8 @@ public final class KvasirRpcType implements RpcType {
         public LogAppender newLogAppender(
                 RaftServer.Division division, LeaderState leadership, FollowerInfo follower) {
             FollowerTaps taps = ((StateMachineAdapter) division.getStateMachine()).followers();
-            FollowerTap tap = new FollowerTap(leadership, follower, taps, System.nanoTime());
+            FollowerTap tap =
+                    new FollowerTap(division, leadership, follower, taps, System.nanoTime());
             StreamLogAppender appender =
                     new StreamLogAppender(
                             division, tap, follower, taps.connections(), taps.reader());
