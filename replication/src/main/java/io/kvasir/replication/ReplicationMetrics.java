@@ -17,6 +17,9 @@ public interface ReplicationMetrics {
     /// A server was sent the heartbeats of so many groups in one message.
     default void heartbeatsSent(int groups) {}
 
+    /// A server was sent so many requests with entries, of any groups, in one message.
+    default void appendsSent(int requests) {}
+
     /// One entry went through the state machine.
     default void entryApplied(GroupId group, int bytes, long nanos) {}
 

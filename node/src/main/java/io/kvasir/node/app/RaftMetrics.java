@@ -19,6 +19,7 @@ final class RaftMetrics implements ReplicationMetrics {
     private final Counter fencesFailed;
     private final DistributionSummary fenceCalls;
     private final DistributionSummary heartbeats;
+    private final DistributionSummary coalescedAppends;
     private final Timer applies;
     private final Counter appliedBytes;
     private final Timer syncs;
@@ -37,6 +38,10 @@ final class RaftMetrics implements ReplicationMetrics {
         fenceCalls =
                 DistributionSummary.builder("kvasir.raft.read.fence.calls")
                         .description("Reads that shared one confirmation")
+                        .register(registry);
+        coalescedAppends =
+                DistributionSummary.builder("kvasir.raft.append.coalesced")
+                        .description("Requests with entries that went to a node in one message")
                         .register(registry);
         heartbeats =
                 DistributionSummary.builder("kvasir.raft.heartbeats")
@@ -92,6 +97,11 @@ final class RaftMetrics implements ReplicationMetrics {
     @Override
     public void heartbeatsSent(int groups) {
         heartbeats.record(groups);
+    }
+
+    @Override
+    public void appendsSent(int requests) {
+        coalescedAppends.record(requests);
     }
 
     @Override

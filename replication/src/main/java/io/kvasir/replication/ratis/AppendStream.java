@@ -2,6 +2,7 @@ package io.kvasir.replication.ratis;
 
 import io.kvasir.replication.ratis.LogConnections.Connection;
 import java.util.ArrayDeque;
+import java.util.OptionalLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -16,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Requests to one follower, which answers those with entries in their order. Its appender lets one
-/// thread at a time send; answers come on threads of the network, which nothing here keeps waiting.
+/// Requests to one follower, which answers those with entries in their order. Small ones go with
+/// those of other groups while the follower takes them, all others by a call of this stream's own.
+/// Its appender lets one thread at a time send; answers come on threads of the network, which
+/// nothing here keeps waiting.
 final class AppendStream
         implements ClientResponseObserver<AppendEntriesRequestProto, AppendEntriesReplyProto> {
     private static final Logger LOG = LoggerFactory.getLogger(AppendStream.class);
@@ -44,6 +47,12 @@ final class AppendStream
     private volatile @Nullable Long askedNanos;
 
     private long countsFrom;
+
+    /// The last with entries that went by this stream's own call.
+    private long ownCall = -1;
+
+    /// The follower has taken entries since requests were last forgotten.
+    private volatile boolean keepsUp;
 
     /// @param answerNanosMax a follower that owes an answer for longer is silent
     AppendStream(StreamLogAppender appender, Connection connection, long answerNanosMax) {
@@ -84,9 +93,11 @@ final class AppendStream
         }
     }
 
-    long firstUnanswered() {
+    /// Where the first request with entries begins that has no answer.
+    OptionalLong firstUnanswered() {
         synchronized (unanswered) {
-            return unanswered.getFirst().firstIndex();
+            Sent first = unanswered.peekFirst();
+            return first == null ? OptionalLong.empty() : OptionalLong.of(first.firstIndex());
         }
     }
 
@@ -105,6 +116,7 @@ final class AppendStream
         synchronized (unanswered) {
             unanswered.clear();
             countsFrom = call;
+            keepsUp = false;
         }
     }
 
@@ -119,15 +131,49 @@ final class AppendStream
     }
 
     void send(AppendEntriesRequestProto request, long call, long firstIndex) {
-        if (request.getEntriesCount() > 0) {
-            synchronized (unanswered) {
-                unanswered.addLast(new Sent(call, firstIndex));
-            }
-        }
         if (askedNanos == null) {
             askedNanos = System.nanoTime();
         }
-        requests.onNext(request);
+        if (request.getEntriesCount() == 0) {
+            requests.onNext(request);
+            return;
+        }
+        boolean ownOwes;
+        synchronized (unanswered) {
+            ownOwes = !unanswered.isEmpty() && ownCall >= unanswered.getFirst().callId();
+            unanswered.addLast(new Sent(call, firstIndex));
+        }
+        // A request that overtakes an earlier one is refused.
+        boolean coalesced =
+                keepsUp
+                        && !ownOwes
+                        && connection.appends().offer(request, new Coalesced(call, firstIndex));
+        if (!coalesced) {
+            ownCall = call;
+            connection.appends().flush();
+            requests.onNext(request);
+        }
+    }
+
+    /// A request that goes with those of other groups.
+    private final class Coalesced implements AppendCoalescer.Asker {
+        private final long call;
+        private final long firstIndex;
+
+        Coalesced(long call, long firstIndex) {
+            this.call = call;
+            this.firstIndex = firstIndex;
+        }
+
+        @Override
+        public void answered(AppendEntriesReplyProto reply) {
+            onNext(reply);
+        }
+
+        @Override
+        public void unanswered() {
+            appender.leave(() -> appender.sendAgain(AppendStream.this, call, firstIndex));
+        }
     }
 
     @Override
@@ -165,6 +211,7 @@ final class AppendStream
         follower.getErrorState().updateErrorCount(false);
         appender.getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
         if (follower.updateMatchIndex(reply.getMatchIndex())) {
+            keepsUp = true;
             appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
         }
     }

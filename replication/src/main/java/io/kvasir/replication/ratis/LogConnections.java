@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.replication.ReplicationMetrics;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -7,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 
 /// Connections by which logs that are led here reach their followers. All logs that go to one
 /// server share one.
@@ -16,12 +18,19 @@ final class LogConnections implements AutoCloseable {
     static final class Connection {
         private final String address;
         private final ManagedChannel channel;
+        private final AppendCoalescer appends;
         private int users;
         private long unusedSinceNanos;
 
-        private Connection(String address, ManagedChannel channel) {
+        private Connection(String address, PeerChannels channels, ReplicationMetrics metrics) {
+            EventLoop thread = channels.thread();
             this.address = address;
-            this.channel = channel;
+            this.channel = channels.open(address, thread);
+            this.appends = new AppendCoalescer(channel, thread, metrics);
+        }
+
+        AppendCoalescer appends() {
+            return appends;
         }
 
         ManagedChannel channel() {
@@ -30,6 +39,7 @@ final class LogConnections implements AutoCloseable {
     }
 
     private final PeerChannels channels;
+    private final ReplicationMetrics metrics;
 
     /// By address: those that the next user gets.
     private final Map<String, Connection> current = new TreeMap<>();
@@ -39,8 +49,9 @@ final class LogConnections implements AutoCloseable {
 
     private boolean closed;
 
-    LogConnections(PeerChannels channels) {
+    LogConnections(PeerChannels channels, ReplicationMetrics metrics) {
         this.channels = channels;
+        this.metrics = metrics;
     }
 
     /// To be given back.
@@ -51,8 +62,7 @@ final class LogConnections implements AutoCloseable {
             throw new IllegalStateException("the connections of this server are closed");
         }
         Connection connection =
-                current.computeIfAbsent(
-                        address, _ -> new Connection(address, channels.open(address)));
+                current.computeIfAbsent(address, _ -> new Connection(address, channels, metrics));
         open.add(connection);
         connection.users++;
         return connection;

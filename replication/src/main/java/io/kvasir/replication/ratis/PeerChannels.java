@@ -1,5 +1,7 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.replication.log.Burst;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.GrpcTlsConfig;
@@ -7,6 +9,7 @@ import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollEventLoopGroup;
@@ -26,6 +29,7 @@ final class PeerChannels implements AutoCloseable {
 
     private final @Nullable SslContext tls;
     private final EventLoopGroup threads;
+    private final Executor tasks;
 
     PeerChannels(@Nullable GrpcTlsConfig tls) {
         this.tls = tls == null ? null : GrpcUtil.buildSslContextForClient(tls);
@@ -35,6 +39,7 @@ final class PeerChannels implements AutoCloseable {
                 EPOLL
                         ? new EpollEventLoopGroup(count, factory)
                         : new NioEventLoopGroup(count, factory);
+        this.tasks = Burst.passingOn(threads);
     }
 
     NettyServerBuilder serve(NettyServerBuilder server) {
@@ -45,7 +50,12 @@ final class PeerChannels implements AutoCloseable {
 
     /// Runs what must not wait on one of the threads.
     void execute(Runnable task) {
-        threads.next().execute(task);
+        tasks.execute(task);
+    }
+
+    /// One of the threads, each in its turn.
+    EventLoop thread() {
+        return threads.next();
     }
 
     /// A connection of our own, beside Ratis's.
@@ -53,9 +63,14 @@ final class PeerChannels implements AutoCloseable {
     /// @param address `host:port`
     /// @return whose callbacks run on the threads of the network, and must not block
     ManagedChannel open(String address) {
+        return open(address, thread());
+    }
+
+    /// As above, served by this thread.
+    ManagedChannel open(String address, EventLoop thread) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget(address)
-                        .eventLoopGroup(threads)
+                        .eventLoopGroup(thread)
                         .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
                         .proxyDetector(_ -> null)
                         .disableRetry()

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// for the voter that it was must not be answered, or it would count for data that is gone. Ratis
 /// itself compares the group alone. Its client and administration services are closed to the
 /// network as well. What appends to a group's log and what elects goes in one at a time. Heartbeats
-/// of many groups at once, and questions for terms, come in beside it.
+/// and entries of many groups at once, and questions for terms, come in beside it.
 ///
 /// A leader's entries are taken on the thread of the network that brings them where that need not
 /// wait; all else that may have to is left to others.
@@ -46,6 +46,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final Executor calls;
     private final QuickAppends quick;
     private final HeartbeatService heartbeats;
+    private final AppendService appends;
     private final TermService terms;
 
     /// @param isOpening of a group here: it cannot be called yet. Ratis would take the call, and
@@ -71,6 +72,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
                         gate,
                         server,
                         config.electionTimeoutMin().toMillis() / 2);
+        this.appends = new AppendService(this::isTakenAtOnce, gate, server);
         this.terms = new TermService(this::isAdmitted, server);
     }
 
@@ -81,6 +83,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
                 .intercept(this)
                 .executor(calls)
                 .addService(heartbeats.definition())
+                .addService(appends.definition())
                 .addService(terms.definition())
                 .callExecutor(new Threads());
     }
@@ -109,6 +112,10 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
                 : null;
     }
 
+    private boolean isTakenAtOnce(AppendEntriesRequestProto request) {
+        return refusal(request.getServerRequest()) == null && quick.test(request);
+    }
+
     private boolean isAdmitted(TermService.Question question) {
         return refusal(question.follower()) == null && refusal(question.group()) == null;
     }
@@ -117,7 +124,9 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String service = call.getMethodDescriptor().getServiceName();
-        if (HeartbeatService.NAME.equals(service) || TermService.NAME.equals(service)) {
+        if (HeartbeatService.NAME.equals(service)
+                || AppendService.NAME.equals(service)
+                || TermService.NAME.equals(service)) {
             return next.startCall(call, headers);
         }
         if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
@@ -156,6 +165,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private static boolean isBegunHere(ServerCall<?, ?> call) {
         String method = call.getMethodDescriptor().getFullMethodName();
         return method.equals(TermService.METHOD.getFullMethodName())
+                || method.equals(AppendService.METHOD.getFullMethodName())
                 || method.equals(
                         RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName());
     }
@@ -211,8 +221,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         boolean takeNow(Q message) {
             return !rejected
                     && message instanceof AppendEntriesRequestProto request
-                    && refusal(request.getServerRequest()) == null
-                    && quick.test(request)
+                    && isTakenAtOnce(request)
                     && gate.runAloneNow(
                             ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()),
                             () -> super.onMessage(message));

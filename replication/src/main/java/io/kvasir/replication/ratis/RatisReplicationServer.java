@@ -9,6 +9,7 @@ import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ReplicationServer;
 import io.kvasir.replication.StateMachine;
 import io.kvasir.replication.internals.PrivatePart;
+import io.kvasir.replication.log.Burst;
 import io.kvasir.replication.log.LogWriter;
 import io.kvasir.replication.log.TurnQueue;
 import io.kvasir.replication.ratis.GroupFiles.Entry;
@@ -110,7 +111,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                 Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raft-", 0).factory());
         appliers = appliers();
         channels = new PeerChannels(tls(config).orElse(null));
-        connections = new LogConnections(channels);
+        connections = new LogConnections(channels, metrics);
         heartbeats =
                 new HeartbeatCoalescer(
                         config, channels, HEARTBEAT_TICKS * tickMillis(config), metrics);
@@ -146,7 +147,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                         connections,
                         reader,
                         new EntryMemory(entryBytesMax, running::size),
-                        appliers,
+                        Burst.passingOn(appliers),
                         this::answer,
                         blocking,
                         fatal,

@@ -307,6 +307,22 @@ final class StreamLogAppender extends LogAppenderBase {
         }
     }
 
+    /// Of a request that went with those of other groups, and that the follower may not have: all
+    /// without an answer is sent again, by the stream's own call.
+    void sendAgain(AppendStream by, long call, long firstIndex) {
+        sending.lock();
+        try {
+            if (by == stream && by.counts(call)) {
+                // The answer to a later request may have been taken for this one's.
+                long first = by.firstUnanswered().orElse(firstIndex);
+                getFollower().setNextIndex(Math.min(first, firstIndex));
+                by.forget(callId.get());
+            }
+        } finally {
+            sending.unlock();
+        }
+    }
+
     void ended(AppendStream which, Status why) {
         sending.lock();
         try {
@@ -314,9 +330,7 @@ final class StreamLogAppender extends LogAppenderBase {
                 return;
             }
             stream = null;
-            if (which.owesEntries()) {
-                getFollower().setNextIndex(which.firstUnanswered());
-            }
+            which.firstUnanswered().ifPresent(getFollower()::setNextIndex);
         } finally {
             sending.unlock();
         }

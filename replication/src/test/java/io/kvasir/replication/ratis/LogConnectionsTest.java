@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.LogConnections.Connection;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
@@ -14,7 +15,8 @@ class LogConnectionsTest {
     /// Nothing connects before the first call.
     private static final String ADDRESS = "127.0.0.1:1";
 
-    private final LogConnections connections = new LogConnections(new PeerChannels(null));
+    private final LogConnections connections =
+            new LogConnections(new PeerChannels(null), ReplicationMetrics.NONE);
 
     @AfterEach
     void close() {

@@ -2,6 +2,7 @@ package io.kvasir.replication.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,10 +59,12 @@ final class PeerGuardTest {
     }
 
     private void withChannel(TestCluster cluster, Consumer<ManagedChannel> use) {
+        withChannel(cluster.leader(), use);
+    }
+
+    private void withChannel(TestCluster.Node node, Consumer<ManagedChannel> use) {
         ManagedChannel channel =
-                NettyChannelBuilder.forAddress("127.0.0.1", cluster.leader().port)
-                        .usePlaintext()
-                        .build();
+                NettyChannelBuilder.forAddress("127.0.0.1", node.port).usePlaintext().build();
         try {
             use.accept(channel);
         } finally {
@@ -134,6 +137,45 @@ final class PeerGuardTest {
         }
     }
 
+    @Test
+    void coalescedEntriesForAnotherStorageIdAreDeclined() {
+        try (TestCluster cluster = TestCluster.of(2, root, TestCluster::patient)) {
+            TestCluster.Node follower = cluster.except(cluster.leader()).getFirst();
+            long term = cluster.leader().log.leadership().term();
+            RaftRpcRequestProto fromLeader =
+                    to(cluster, "nobody").toBuilder()
+                            .setRequestorId(RatisNames.peer(cluster.leader().id).toByteString())
+                            .build();
+            var request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(term);
+            var gone = request.setServerRequest(fromLeader).build();
+            var meant =
+                    request.setServerRequest(
+                                    fromLeader.toBuilder()
+                                            .setReplyId(
+                                                    RatisNames.peer(follower.id).toByteString()))
+                            .build();
+            BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
+            withChannel(
+                    follower,
+                    channel -> {
+                        var stream =
+                                ClientCalls.asyncBidiStreamingCall(
+                                        channel.newCall(AppendService.METHOD, CallOptions.DEFAULT),
+                                        into(answers));
+                        List<Numbered<AppendEntriesReplyProto>> declined =
+                                List.of(new Numbered<>(7, AppendService.DECLINED));
+                        await().atMost(TestCluster.LONG)
+                                .until(() -> {
+                                    stream.onNext(List.of(new Numbered<>(7, meant)));
+                                    return next(answers) instanceof List<?> all
+                                            && !all.equals(declined);
+                                });
+                        stream.onNext(List.of(new Numbered<>(7, gone)));
+                        assertThat(next(answers)).isEqualTo(declined);
+                    });
+        }
+    }
+
     private static AppendEntriesRequestProto append(TestCluster cluster, String peer, long term) {
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(to(cluster, peer))
@@ -149,10 +191,10 @@ final class PeerGuardTest {
         }
     }
 
-    private static StreamObserver<AppendEntriesReplyProto> into(BlockingQueue<Object> answers) {
+    private static <A> StreamObserver<A> into(BlockingQueue<Object> answers) {
         return new StreamObserver<>() {
             @Override
-            public void onNext(AppendEntriesReplyProto reply) {
+            public void onNext(A reply) {
                 answers.add(reply);
             }
 
