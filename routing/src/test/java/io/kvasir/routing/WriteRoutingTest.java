@@ -300,6 +300,49 @@ class WriteRoutingTest {
     }
 
     @Test
+    void writesToPartitionsOfOneNodeShareACall() {
+        assertThat(writeToTwoPartitions().unprocessed()).isEmpty();
+        assertThat(cluster.node(1).sharedCalls()).hasSize(1);
+        assertThat(cluster.node(1).writes()).hasSize(2);
+        assertThat(cluster.items()).hasSize(25);
+    }
+
+    @Test
+    void aNodeOfTheFirstReleaseIsAskedOnceWhetherItTakesSuchCalls() {
+        cluster.node(1).beOfFirstRelease();
+        assertThat(writeToTwoPartitions().unprocessed()).isEmpty();
+        assertThat(writeToTwoPartitions().unprocessed()).isEmpty();
+        assertThat(cluster.node(1).sharedCalls()).hasSize(1);
+        assertThat(cluster.node(1).writes()).hasSize(4);
+    }
+
+    @Test
+    void ofASharedCallThatBreaksOnlyWhatWasNotAnsweredIsUnknownAndNotSentAgain() {
+        cluster.node(1)
+                .afterWrite(request ->
+                        request.getPartition().getId() == 2
+                                ? Status.UNAVAILABLE.asRuntimeException()
+                                : null);
+        BatchWriteReply reply = writeToTwoPartitions();
+        assertThat(reply.unprocessed())
+                .isNotEmpty()
+                .hasSizeLessThan(25)
+                .allMatch(undone -> undone.failure().code() == ErrorCode.OUTCOME_UNKNOWN);
+        assertThat(cluster.node(1).writes()).hasSize(2);
+    }
+
+    private BatchWriteReply writeToTwoPartitions() {
+        List<BatchWrite.Entry> entries = new ArrayList<>();
+        for (int i = 0; i < 25; i++) {
+            entries.add(entry(item("p" + i, i, "v")));
+        }
+        cluster.split(ItemKeys.ofItem(FakeCluster.TABLE, item("p7", 7, "v")), 2);
+        core.cache().update(cluster.update(2));
+        return DataPlane.await(
+                core.data().batchWrite(new BatchWrite(entries, true), within(5_000)));
+    }
+
+    @Test
     void whatIsWrongIsRefusedBeforeAnythingIsSent() {
         Item noSortKey = Item.of("pk", io.kvasir.model.item.AttributeValue.of("a"));
         assertThat(failure(core.data().put(put(noSortKey, ""), within(5_000))).code())

@@ -19,6 +19,13 @@ record Caller(@Nullable Deadline deadline, Executor thread) {
         return new Caller(Context.current().getDeadline(), thread);
     }
 
+    /// On the monotonic clock. By it a proposer gives up what it has not begun. All that it took is
+    /// answered, at the latest when the log has given up on its entry: a timer for each write would
+    /// tell a caller nothing who is not gone by then.
+    long deadlineNanos() {
+        return System.nanoTime() + timeLeftNanos();
+    }
+
     long timeLeftNanos() {
         return deadline == null
                 ? WAIT_NANOS_MAX

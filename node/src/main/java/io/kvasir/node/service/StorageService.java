@@ -3,28 +3,22 @@ package io.kvasir.node.service;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.model.table.IndexUnits;
 import io.kvasir.node.feed.IndexFences;
 import io.kvasir.node.partition.CommandOutcome;
 import io.kvasir.node.partition.FeedStep;
 import io.kvasir.node.partition.LastDeletes;
-import io.kvasir.node.partition.TransactionId;
 import io.kvasir.node.partition.TransactionStep;
-import io.kvasir.node.partition.WriteCommand;
 import io.kvasir.node.partition.WriteOutcome;
 import io.kvasir.node.proposer.StepReply;
-import io.kvasir.node.proposer.WriteReply;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.Errors;
-import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.FeedRequest;
 import io.kvasir.proto.internal.v1.FeedResponse;
@@ -44,11 +38,12 @@ import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
-import io.kvasir.proto.internal.v1.WriteOperation;
+import io.kvasir.proto.internal.v1.WriteManyRequest;
+import io.kvasir.proto.internal.v1.WriteManyResponse;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
-import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.proto.v1.Consistency;
+import io.kvasir.replication.log.Burst;
 import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,6 +67,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             Set.of(
                     StorageGrpc.getReadMethod().getFullMethodName(),
                     StorageGrpc.getWriteMethod().getFullMethodName(),
+                    StorageGrpc.getWriteManyMethod().getFullMethodName(),
                     StorageGrpc.getTransactMethod().getFullMethodName(),
                     StorageGrpc.getFeedMethod().getFullMethodName(),
                     StorageGrpc.getPassFeedMethod().getFullMethodName(),
@@ -79,13 +75,13 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                     StorageGrpc.getReadChangesMethod().getFullMethodName());
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageService.class);
-    private static final int OPERATIONS_MAX = 1000;
+    private static final int WRITES_MAX = 1000;
     private static final int KEYS_MAX = 1000;
 
     private final Replicas replicas;
     private final Access access;
     private final Reader reader;
-    private final CommandDecoder commands;
+    private final Writes writes;
     private final Steps steps;
     private final Locks locks;
     private final FeedFence feeds;
@@ -117,7 +113,8 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.replicas = replicas;
         this.access = new Access(replicas, cluster, stalenessMax, patience, nanos);
         this.reader = new Reader(expressions);
-        this.commands = new CommandDecoder(expressions);
+        CommandDecoder commands = new CommandDecoder(expressions);
+        this.writes = new Writes(access, commands);
         this.steps = new Steps(commands);
         this.locks = new Locks(replicas);
         this.feeds = new FeedFence(replicas, access, reads, indexes);
@@ -149,12 +146,38 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     @Override
     public void write(WriteRequest request, StreamObserver<WriteResponse> observer) {
+        write(request, observer, Caller.current(here.get()));
+    }
+
+    private void write(
+            WriteRequest request, StreamObserver<WriteResponse> observer, Caller caller) {
         answer(
                 "write",
                 observer,
-                caller -> write(request, caller),
+                _ -> writes.write(request, caller),
                 error -> WriteResponse.newBuilder().setError(error).build(),
                 WriteResponse::getError);
+    }
+
+    @Override
+    public void writeMany(WriteManyRequest request, StreamObserver<WriteManyResponse> observer) {
+        int count = request.getRequestsCount();
+        if (count == 0 || count > WRITES_MAX) {
+            observer.onError(
+                    Status.INVALID_ARGUMENT
+                            .withDescription(
+                                    "the call has %d requests; it must have 1 to %d"
+                                            .formatted(count, WRITES_MAX))
+                            .asRuntimeException());
+            return;
+        }
+        ManyAnswers answers = new ManyAnswers(count, observer);
+        Caller caller = Caller.current(Burst.passingOn(here.get()));
+        Burst.run(() -> {
+            for (int i = 0; i < count; i++) {
+                write(request.getRequests(i), answers.to(i), caller);
+            }
+        });
     }
 
     @Override
@@ -399,59 +422,13 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         };
     }
 
-    private CompletableFuture<WriteResponse> write(WriteRequest request, Caller caller) {
-        if (request.getOperationsCount() > OPERATIONS_MAX) {
-            throw new InvalidArgumentException(
-                    "the request has "
-                            + request.getOperationsCount()
-                            + " operations; the limit is "
-                            + OPERATIONS_MAX);
-        }
-        List<KeyRange> ranges = new ArrayList<>(request.getOperationsCount());
-        for (WriteOperation operation : request.getOperationsList()) {
-            ranges.add(Access.only(ItemCodec.fromWire(operation.getKey())));
-        }
-        return access.leader(request.getPartition(), ranges, caller)
-                .thenCompose(replica -> write(request, ranges, replica, caller));
-    }
-
-    private CompletableFuture<WriteResponse> write(
-            WriteRequest request, List<KeyRange> ranges, Replica replica, Caller caller) {
-        List<WriteCommand> evaluated = new ArrayList<>(request.getOperationsCount());
-        List<Optional<WriteResult>> refused = new ArrayList<>(request.getOperationsCount());
-        for (WriteOperation operation : request.getOperationsList()) {
-            try {
-                evaluated.add(commands.of(operation));
-                refused.add(Optional.empty());
-            } catch (InvalidArgumentException e) {
-                refused.add(
-                        Optional.of(
-                                WriteResult.newBuilder()
-                                        .setError(Failures.of(ErrorCode.INVALID_ARGUMENT, text(e)))
-                                        .build()));
-            }
-        }
-        return replica.proposer()
-                .submit(evaluated, deadlineNanos(caller))
-                .thenApplyAsync(
-                        reply -> {
-                            Metering.wrote(replica, evaluated, reply);
-                            if (isAll(reply, ErrorCode.WRONG_PARTITION)) {
-                                throw access.moved(ranges);
-                            }
-                            return CollectionSizes.told(
-                                    replica, request, response(replica, refused, reply));
-                        },
-                        caller.thread());
-    }
-
     private CompletableFuture<TransactResponse> transact(TransactRequest request, Caller caller) {
         TransactionStep step = steps.of(request);
         List<KeyRange> ranges = step.keys().stream().map(Access::only).toList();
         return access.leader(request.getPartition(), ranges, caller)
                 .thenCompose(replica ->
                         replica.proposer()
-                                .submit(step, deadlineNanos(caller))
+                                .submit(step, caller.deadlineNanos())
                                 .thenApplyAsync(
                                         reply ->
                                                 CollectionSizes.told(
@@ -467,7 +444,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         return access.leader(request.getPartition(), ranges, caller)
                 .thenCompose(replica ->
                         replica.proposer()
-                                .submit(step, deadlineNanos(caller))
+                                .submit(step, caller.deadlineNanos())
                                 .thenApplyAsync(
                                         reply -> fed(replica, step, ranges, reply),
                                         caller.thread()));
@@ -487,7 +464,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                     throw access.moved(ranges);
                 }
                 throw new RefusedException(
-                        isNotLeader(failed)
+                        failed.code() == ErrorCode.NOT_LEADER
                                 ? Failures.notLeader(replica)
                                 : Failures.of(failed.code(), failed.message()));
             }
@@ -496,77 +473,12 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         };
     }
 
-    /// By it a proposer gives up what it has not begun. All that it took is answered, at the latest
-    /// when the log has given up on its entry: a timer for each write would tell a caller nothing
-    /// who is not gone by then.
-    private static long deadlineNanos(Caller caller) {
-        return System.nanoTime() + caller.timeLeftNanos();
-    }
-
     private TransactResponse response(Replica replica, List<KeyRange> ranges, StepReply reply) {
         if (reply.outcome() instanceof WriteOutcome.Failed failed
                 && failed.code() == ErrorCode.WRONG_PARTITION) {
             throw access.moved(ranges);
         }
         return Steps.response(reply, Failures.notLeader(replica));
-    }
-
-    private static WriteResponse response(
-            Replica replica, List<Optional<WriteResult>> refused, WriteReply reply) {
-        if (isAll(reply, ErrorCode.NOT_LEADER)) {
-            throw new RefusedException(Failures.notLeader(replica));
-        }
-        WriteResponse.Builder response =
-                WriteResponse.newBuilder().setAppliedIndex(reply.appliedIndex());
-        int next = 0;
-        for (Optional<WriteResult> early : refused) {
-            response.addResults(
-                    early.isPresent()
-                            ? early.get()
-                            : result(replica, reply.outcomes().get(next++)));
-        }
-        return response.build();
-    }
-
-    /// Every write ended so: none was evaluated.
-    private static boolean isAll(WriteReply reply, ErrorCode code) {
-        return !reply.outcomes().isEmpty()
-                && reply.outcomes().stream()
-                        .allMatch(outcome ->
-                                outcome instanceof WriteOutcome.Failed failed
-                                        && failed.code() == code);
-    }
-
-    private static boolean isNotLeader(WriteOutcome outcome) {
-        return outcome instanceof WriteOutcome.Failed failed
-                && failed.code() == ErrorCode.NOT_LEADER;
-    }
-
-    private static WriteResult result(Replica replica, WriteOutcome outcome) {
-        WriteResult.Builder result = WriteResult.newBuilder();
-        switch (outcome) {
-            case WriteOutcome.Done(
-                            long version,
-                            int oldSize,
-                            int newSize,
-                            Optional<Bytes> attributes,
-                            List<IndexUnits> indexes) -> {
-                result.setVersion(version).setOldSizeBytes(oldSize).setNewSizeBytes(newSize);
-                indexes.forEach(each -> result.addIndexUnits(IndexCodec.toWire(each)));
-                attributes.ifPresent(bytes -> result.setAttributes(Reader.bytes(bytes)));
-            }
-            case WriteOutcome.Failed failed -> {
-                result.setError(
-                        isNotLeader(failed)
-                                ? Failures.notLeader(replica)
-                                : Failures.of(failed.code(), failed.message()));
-                result.setOldSizeBytes(failed.oldSizeBytes());
-                failed.attributes().ifPresent(bytes -> result.setAttributes(Reader.bytes(bytes)));
-            }
-            case WriteOutcome.Conflicted(TransactionId holder, long ageMs) ->
-                    result.setError(Steps.conflict(holder, ageMs));
-        }
-        return result.build();
     }
 
     private static String text(Exception e) {

@@ -35,7 +35,9 @@ import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.Update;
+import io.kvasir.proto.internal.v1.WriteManyRequest;
 import io.kvasir.proto.internal.v1.WriteOperation;
+import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.proto.v1.ReturnValues;
@@ -49,8 +51,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +94,41 @@ class ThreeNodesTest {
     @AfterEach
     void stop() {
         nodes.close();
+    }
+
+    @Test
+    void writesOfOneCallEndEachByItself() {
+        WriteManyRequest.Builder call = WriteManyRequest.newBuilder();
+        for (long epoch : List.of(1L, 99L, 1L)) {
+            call.addRequestsBuilder()
+                    .setPartition(TestNodes.reference(PARTITION, epoch))
+                    .addOperations(put("k" + call.getRequestsCount(), "1"));
+        }
+        await().atMost(TestNodes.PATIENCE)
+                .untilAsserted(() -> {
+                    Map<Integer, WriteResponse> answers = new TreeMap<>();
+                    nodes.stub(nodes.leader(PARTITION))
+                            .writeMany(call.build())
+                            .forEachRemaining(message ->
+                                    message.getAnswersList()
+                                            .forEach(each ->
+                                                    answers.put(
+                                                            each.getPosition(),
+                                                            each.getResponse())));
+                    assertThat(answers.values())
+                            .extracting(response -> response.getError().getCode())
+                            .containsExactly(0, ErrorCode.WRONG_PARTITION.number(), 0);
+                    assertThat(answers.get(2).getAppliedIndex())
+                            .as("they share an entry")
+                            .isPositive()
+                            .isEqualTo(answers.get(0).getAppliedIndex());
+                });
+        assertThat(List.of("k1", "k2", "k3"))
+                .map(key ->
+                        nodes.readLeader(PARTITION, keys(Consistency.STRONG, key))
+                                .getItems(0)
+                                .getFound())
+                .containsExactly(true, false, true);
     }
 
     @Test

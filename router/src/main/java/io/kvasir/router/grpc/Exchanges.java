@@ -14,7 +14,7 @@ import io.kvasir.proto.internal.v1.RawExchangeReply;
 import io.kvasir.proto.internal.v1.RawExchangeRequests;
 import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.routing.DataPlane;
-import io.kvasir.routing.execute.Together;
+import io.kvasir.routing.rpc.Together;
 import io.kvasir.routing.wire.DataReplies;
 import io.kvasir.routing.wire.DataRequests;
 import java.time.Duration;

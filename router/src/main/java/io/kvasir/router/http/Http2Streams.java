@@ -1,7 +1,7 @@
 package io.kvasir.router.http;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.routing.execute.Together;
+import io.kvasir.routing.rpc.Together;
 import io.kvasir.runtime.limit.MemoryLimit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

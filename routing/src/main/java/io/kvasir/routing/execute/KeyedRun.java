@@ -6,6 +6,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.routing.map.ClusterMap;
+import io.kvasir.routing.rpc.Together;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -88,8 +89,10 @@ abstract class KeyedRun<P extends KeyedRun.Pending, R> {
             return;
         }
         List<Group<P>> groups = groups(map, operations);
-        for (Group<P> group : groups) {
-            send(group, groups.size() == 1 ? pacing : pacing.fork());
+        if (groups.size() == 1) {
+            send(groups.getFirst(), pacing);
+        } else {
+            Together.run(() -> groups.forEach(group -> send(group, pacing.fork())));
         }
     }
 

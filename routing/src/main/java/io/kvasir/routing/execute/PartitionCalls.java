@@ -120,7 +120,7 @@ final class PartitionCalls {
                 partition,
                 replicas.leader(partition, failures),
                 new Sent<>(
-                        StorageGrpc.getWriteMethod(),
+                        failures == 0 ? NodeConnection::write : alone(StorageGrpc.getWriteMethod()),
                         request,
                         true,
                         true,
@@ -137,7 +137,7 @@ final class PartitionCalls {
                 partition,
                 replicas.leader(partition, failures),
                 new Sent<>(
-                        StorageGrpc.getTransactMethod(),
+                        alone(StorageGrpc.getTransactMethod()),
                         request,
                         true,
                         true,
@@ -155,7 +155,7 @@ final class PartitionCalls {
                 partition,
                 replicas.leader(partition, 0),
                 new Sent<>(
-                        StorageGrpc.getFeedMethod(),
+                        alone(StorageGrpc.getFeedMethod()),
                         request,
                         true,
                         true,
@@ -173,7 +173,7 @@ final class PartitionCalls {
                 partition,
                 replicas.leader(partition, failures),
                 new Sent<>(
-                        StorageGrpc.getPassFeedMethod(),
+                        alone(StorageGrpc.getPassFeedMethod()),
                         request,
                         false,
                         true,
@@ -191,7 +191,7 @@ final class PartitionCalls {
                 partition,
                 replicas.leader(partition, failures),
                 new Sent<>(
-                        StorageGrpc.getListShardsMethod(),
+                        alone(StorageGrpc.getListShardsMethod()),
                         request,
                         false,
                         true,
@@ -205,11 +205,13 @@ final class PartitionCalls {
     /// To any replica, as eventual reads: what one of them does not have yet comes later.
     CompletableFuture<Attempt<ReadChangesResponse>> changes(
             Partition partition, ReadChangesRequest request, Deadline deadline, int failures) {
+        var method = StorageGrpc.getReadChangesMethod();
+        boolean waits = request.getWaitMs() > 0;
         return call(
                 partition,
                 eventual(partition, failures),
                 new Sent<>(
-                        StorageGrpc.getReadChangesMethod(),
+                        waits ? awaited(method) : alone(method),
                         request,
                         false,
                         false,
@@ -218,7 +220,7 @@ final class PartitionCalls {
                                         ? Optional.of(reply.getError())
                                         : Optional.empty()),
                 deadline,
-                request.getWaitMs() > 0);
+                waits);
     }
 
     /// Finds out what locks hide, and has it carried out.
@@ -271,7 +273,7 @@ final class PartitionCalls {
                 partition,
                 strong ? replicas.leader(partition, failures) : eventual(partition, failures),
                 new Sent<>(
-                        StorageGrpc.getReadMethod(),
+                        alone(StorageGrpc.getReadMethod()),
                         sent,
                         false,
                         strong,
@@ -352,13 +354,27 @@ final class PartitionCalls {
                 .thenApply(all -> asked.stream().flatMap(one -> one.join().stream()).toList());
     }
 
+    /// How a request gets to a node.
+    private interface Way<Q, R> {
+        CompletableFuture<CallResult<R>> send(NodeConnection node, Q request, Deadline deadline);
+    }
+
     /// @param toLeader only the leader can answer
     private record Sent<Q, R>(
-            MethodDescriptor<Q, R> method,
+            Way<Q, R> way,
             Q request,
             boolean write,
             boolean toLeader,
             Function<R, Optional<StorageError>> error) {}
+
+    /// In a call of its own.
+    private static <Q, R> Way<Q, R> alone(MethodDescriptor<Q, R> method) {
+        return (node, request, deadline) -> node.send(method, request, deadline);
+    }
+
+    private static <Q, R> Way<Q, R> awaited(MethodDescriptor<Q, R> method) {
+        return (node, request, deadline) -> node.await(method, request, deadline);
+    }
 
     private <Q, R> CompletableFuture<Attempt<R>> call(
             Partition partition,
@@ -384,18 +400,17 @@ final class PartitionCalls {
                             false));
         }
         NodeConnection node = target.get();
-        if (waits) {
-            return node.await(sent.method(), sent.request(), deadline)
-                    .thenApply(result -> judged(partition, node, sent, result));
-        }
         long start = nanoTime.getAsLong();
-        return node.send(sent.method(), sent.request(), deadline)
+        return sent.way()
+                .send(node, sent.request(), deadline)
                 .thenApply(result -> {
-                    events.attempted(
-                            node.node().id(),
-                            sent.write() ? "write" : "read",
-                            nanoTime.getAsLong() - start,
-                            result instanceof CallResult.Answered<R>);
+                    if (!waits) {
+                        events.attempted(
+                                node.node().id(),
+                                sent.write() ? "write" : "read",
+                                nanoTime.getAsLong() - start,
+                                result instanceof CallResult.Answered<R>);
+                    }
                     return judged(partition, node, sent, result);
                 });
     }

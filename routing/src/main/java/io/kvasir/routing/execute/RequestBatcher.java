@@ -6,6 +6,9 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.routing.node.NodeBatcher;
+import io.kvasir.routing.rpc.Timer;
+import io.kvasir.routing.rpc.Together;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +30,9 @@ import java.util.function.LongSupplier;
 /// @param <Q> a request; several can be merged into one
 /// @param <R> its reply, which can be parted again
 final class RequestBatcher<Q, R> {
-    /// Calls under way in one lane that carry one request each. With one alone few callers would
-    /// wait for each other, and save nothing by it.
-    static final int ALONE_MAX = 4;
+    /// Calls under way in one lane that carry one request each: as many as go to a node without
+    /// waiting.
+    static final int ALONE_MAX = NodeBatcher.ALONE_MAX;
 
     static final int WAITING_MAX = 4096;
 
@@ -44,10 +47,6 @@ final class RequestBatcher<Q, R> {
     /// A lane in which nothing has begun or ended for so long waits for a node that says nothing.
     /// What is under way there is no longer waited for: another node may lead by now.
     static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /// Requests whose deadlines differ by more do not travel together: each is answered shortly
-    /// after its own deadline at the latest.
-    private static final long DEADLINE_SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /// How requests become one, and replies several.
     interface Merging<Q, R> {
@@ -70,13 +69,6 @@ final class RequestBatcher<Q, R> {
     @FunctionalInterface
     interface Sending<Q, R> {
         CompletableFuture<Attempt<R>> send(Partition partition, Q request, Deadline deadline);
-    }
-
-    /// Runs a task that does not block, after a time.
-    @FunctionalInterface
-    interface Timer {
-        /// @throws RejectedExecutionException where it is closing
-        void after(long nanos, Runnable task);
     }
 
     private record LaneKey(PartitionId partition, long epoch, Object kind) {}
@@ -469,7 +461,8 @@ final class RequestBatcher<Q, R> {
             left -= merging.weight(call.request());
             if (calls.isEmpty()) {
                 first = remaining;
-            } else if (left < 0 || Math.abs(remaining - first) > DEADLINE_SPREAD_NANOS) {
+            } else if (left < 0
+                    || Math.abs(remaining - first) > NodeBatcher.DEADLINE_SPREAD_NANOS) {
                 break;
             }
             calls.add(waiting.remove());

@@ -6,13 +6,22 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.kvasir.model.cluster.Node;
+import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.proto.internal.v1.WriteRequest;
+import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.routing.rpc.CallResult;
 import io.kvasir.routing.rpc.Silence;
+import io.kvasir.routing.rpc.Timer;
 import io.kvasir.routing.rpc.UnaryCall;
+import io.kvasir.routing.rpc.WriteManyCall;
+import io.kvasir.routing.rpc.WriteManyCall.Ended;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /// The way to one storage node: bounded requests under way, a smoothed latency, and a memory of
 /// silence.
@@ -31,6 +40,9 @@ public final class NodeConnection {
     private static final long AVOID_SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int AVOID_DOUBLINGS_MAX = 2;
 
+    /// It may have been upgraded by then.
+    private static final long WITHOUT_MANY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final Node node;
     private final ManagedChannel channel;
     private final LongSupplier nanoTime;
@@ -38,15 +50,19 @@ public final class NodeConnection {
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile double latencyNanos;
     private final Silence silence;
+    private final NodeBatcher writes;
     private volatile boolean avoided;
     private volatile long avoidedUntil;
     private int avoidedInTurn;
+    private volatile long takesManyFromNanos;
 
-    NodeConnection(Node node, ManagedChannel channel, LongSupplier nanoTime) {
+    NodeConnection(Node node, ManagedChannel channel, Timer timer, LongSupplier nanoTime) {
         this.node = node;
         this.channel = channel;
         this.nanoTime = nanoTime;
         this.silence = new Silence(nanoTime.getAsLong());
+        this.takesManyFromNanos = nanoTime.getAsLong();
+        this.writes = new NodeBatcher(new Writes(), timer);
     }
 
     public Node node() {
@@ -67,6 +83,12 @@ public final class NodeConnection {
         return send(method, request, deadline, false);
     }
 
+    /// As `send`, a write: under load it shares a call with others to the node.
+    public CompletableFuture<CallResult<WriteResponse>> write(
+            WriteRequest request, Deadline deadline) {
+        return writes.send(request, deadline);
+    }
+
     /// As `send`, a request that the node answers once something has happened: it says nothing of
     /// how busy the node is.
     public <Q, R> CompletableFuture<CallResult<R>> await(
@@ -82,11 +104,7 @@ public final class NodeConnection {
             count.decrementAndGet();
             return CompletableFuture.completedFuture(full(limit));
         }
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            // The pauses between attempts are ours: gRPC's own would keep a node that is back
-            // unreached for up to two minutes.
-            channel.resetConnectBackoff();
-        }
+        connectSoon();
         long start = nanoTime.getAsLong();
         return UnaryCall.send(channel, method, request, deadline)
                 .thenApply(result -> {
@@ -94,6 +112,57 @@ public final class NodeConnection {
                     observe(result, start, nanoTime.getAsLong(), waits);
                     return result;
                 });
+    }
+
+    private final class Writes implements WriteTarget {
+        @Override
+        public CompletableFuture<CallResult<WriteResponse>> write(
+                WriteRequest request, Deadline deadline) {
+            return send(StorageGrpc.getWriteMethod(), request, deadline);
+        }
+
+        @Override
+        public void writeMany(
+                List<WriteRequest> requests, Deadline deadline, Consumer<List<Ended>> told) {
+            if (inFlight.addAndGet(requests.size()) > IN_FLIGHT_MAX) {
+                inFlight.addAndGet(-requests.size());
+                CallResult<WriteResponse> full = full(IN_FLIGHT_MAX);
+                told.accept(
+                        IntStream.range(0, requests.size())
+                                .mapToObj(i -> new Ended(i, full))
+                                .toList());
+                return;
+            }
+            connectSoon();
+            long start = nanoTime.getAsLong();
+            WriteManyCall.send(
+                    channel,
+                    requests,
+                    deadline,
+                    ended -> {
+                        inFlight.addAndGet(-ended.size());
+                        CallResult<WriteResponse> result = ended.getFirst().result();
+                        long now = nanoTime.getAsLong();
+                        if (result.isUnimplemented()) {
+                            takesManyFromNanos = now + WITHOUT_MANY_NANOS;
+                        }
+                        observe(result, start, now, false);
+                        told.accept(ended);
+                    });
+        }
+
+        @Override
+        public boolean takesMany() {
+            return nanoTime.getAsLong() - takesManyFromNanos >= 0;
+        }
+    }
+
+    /// The pauses between attempts are ours: gRPC's own would keep a node that is back unreached
+    /// for up to two minutes.
+    private void connectSoon() {
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
     }
 
     private <R> CallResult<R> full(int limit) {

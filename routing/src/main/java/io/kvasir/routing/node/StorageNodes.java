@@ -46,6 +46,7 @@ public final class StorageNodes implements AutoCloseable {
                             return new NodeConnection(
                                     node.get(),
                                     network.connect(node.get().storageAddress()),
+                                    network::after,
                                     nanoTime);
                         }));
     }

@@ -1,14 +1,9 @@
 package io.kvasir.routing.rpc;
 
-import io.grpc.Attributes;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientStreamTracer;
 import io.grpc.Deadline;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -24,14 +19,12 @@ public final class UnaryCall {
         SentProbe probe = new SentProbe();
         CompletableFuture<CallResult<R>> result = new CompletableFuture<>();
         try {
-            CallOptions options =
-                    CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(probe);
             ClientCalls.asyncUnaryCall(
-                    channel.newCall(method, options), request, new Reply<>(result, probe));
+                    channel.newCall(method, probe.options(deadline)),
+                    request,
+                    new Reply<>(result, probe));
         } catch (RuntimeException e) {
-            result.complete(
-                    new CallResult.Failed<>(
-                            Status.fromThrowable(e).asRuntimeException(), probe.sent));
+            result.complete(probe.failed(e));
         }
         return result;
     }
@@ -53,11 +46,7 @@ public final class UnaryCall {
 
         @Override
         public void onError(Throwable thrown) {
-            StatusRuntimeException status =
-                    thrown instanceof StatusRuntimeException known
-                            ? known
-                            : Status.fromThrowable(thrown).asRuntimeException();
-            result.complete(new CallResult.Failed<>(status, probe.sent));
+            result.complete(probe.failed(thrown));
         }
 
         @Override
@@ -68,23 +57,6 @@ public final class UnaryCall {
             } else {
                 result.complete(new CallResult.Answered<>(present));
             }
-        }
-    }
-
-    /// Set when a stream is made on a ready connection, before its first byte: earlier events leave
-    /// a gap in which a cancelled request still goes out.
-    private static final class SentProbe extends ClientStreamTracer.Factory {
-        private volatile boolean sent;
-
-        @Override
-        public ClientStreamTracer newClientStreamTracer(
-                ClientStreamTracer.StreamInfo info, Metadata headers) {
-            return new ClientStreamTracer() {
-                @Override
-                public void streamCreated(Attributes transport, Metadata streamHeaders) {
-                    sent = true;
-                }
-            };
         }
     }
 }

@@ -22,6 +22,7 @@ import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.proto.v1.Consistency;
+import io.kvasir.routing.rpc.Together;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -27,6 +27,8 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.StoredItem;
+import io.kvasir.proto.internal.v1.WriteManyRequest;
+import io.kvasir.proto.internal.v1.WriteManyResponse;
 import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
@@ -41,6 +43,9 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +66,10 @@ public final class FakeNode implements AutoCloseable {
     private final List<WriteRequest> writes = new CopyOnWriteArrayList<>();
     private final List<ReadRequest> reads = new CopyOnWriteArrayList<>();
     private final List<PassFeedRequest> fences = new CopyOnWriteArrayList<>();
+    private final List<WriteManyRequest> sharedCalls = new CopyOnWriteArrayList<>();
     private final Server server;
 
+    private volatile boolean ofFirstRelease;
     private volatile Function<WriteRequest, @Nullable WriteResponse> onWrite = request -> null;
     private volatile Function<WriteRequest, @Nullable RuntimeException> afterWrite =
             request -> null;
@@ -97,6 +104,16 @@ public final class FakeNode implements AutoCloseable {
 
     public List<WriteRequest> writes() {
         return writes;
+    }
+
+    /// Calls with several writes, whether it knew them or not. Their writes are among all others.
+    public List<WriteManyRequest> sharedCalls() {
+        return sharedCalls;
+    }
+
+    /// From now on it does not know calls with several writes.
+    public void beOfFirstRelease() {
+        ofFirstRelease = true;
     }
 
     public List<ReadRequest> reads() {
@@ -138,21 +155,66 @@ public final class FakeNode implements AutoCloseable {
     private final class Service extends StorageGrpc.StorageImplBase {
         @Override
         public void write(WriteRequest request, StreamObserver<WriteResponse> observer) {
-            writes.add(request);
             try {
-                @Nullable WriteResponse answer = onWrite.apply(request);
-                if (answer == null) {
-                    answer = written(request);
-                    @Nullable RuntimeException lost = afterWrite.apply(request);
-                    if (lost != null) {
-                        throw lost;
-                    }
-                }
-                observer.onNext(answer);
+                observer.onNext(answer(request));
                 observer.onCompleted();
             } catch (RuntimeException e) {
                 observer.onError(e);
             }
+        }
+
+        /// Each on a thread of its own: a test may keep one waiting.
+        @Override
+        public void writeMany(
+                WriteManyRequest request, StreamObserver<WriteManyResponse> observer) {
+            sharedCalls.add(request);
+            if (ofFirstRelease) {
+                super.writeMany(request, observer);
+                return;
+            }
+            AtomicReference<@Nullable RuntimeException> fault = new AtomicReference<>();
+            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                for (int i = 0; i < request.getRequestsCount(); i++) {
+                    int position = i;
+                    threads.execute(() -> {
+                        try {
+                            answer(position, request.getRequests(position), observer);
+                        } catch (RuntimeException e) {
+                            fault.set(e);
+                        }
+                    });
+                }
+            }
+            RuntimeException failure = fault.get();
+            if (failure == null) {
+                observer.onCompleted();
+            } else {
+                observer.onError(failure);
+            }
+        }
+
+        private void answer(
+                int position, WriteRequest request, StreamObserver<WriteManyResponse> observer) {
+            var answer =
+                    WriteManyResponse.Answer.newBuilder()
+                            .setPosition(position)
+                            .setResponse(answer(request));
+            synchronized (this) {
+                observer.onNext(WriteManyResponse.newBuilder().addAnswers(answer).build());
+            }
+        }
+
+        private WriteResponse answer(WriteRequest request) {
+            writes.add(request);
+            @Nullable WriteResponse answer = onWrite.apply(request);
+            if (answer == null) {
+                answer = written(request);
+                @Nullable RuntimeException lost = afterWrite.apply(request);
+                if (lost != null) {
+                    throw lost;
+                }
+            }
+            return answer;
         }
 
         @Override

@@ -1,4 +1,4 @@
-package io.kvasir.routing.execute;
+package io.kvasir.routing.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +18,15 @@ class TogetherTest {
             answer("c");
         });
         assertThat(ran).containsExactly("a", "b", "c", "after a", "after b", "after c");
+    }
+
+    @Test
+    void whatIsLeftByWhatRunsAfterwardsComesLast() {
+        Together.run(() -> {
+            Together.afterwards(() -> answer("a"));
+            Together.afterwards(() -> answer("b"));
+        });
+        assertThat(ran).containsExactly("a", "b", "after a", "after b");
     }
 
     @Test

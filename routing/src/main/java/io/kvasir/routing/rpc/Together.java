@@ -1,4 +1,4 @@
-package io.kvasir.routing.execute;
+package io.kvasir.routing.rpc;
 
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ public final class Together {
 
     private Together() {}
 
-    /// Runs what begins or ends the requests, and then what was left for afterwards.
+    /// Runs what begins or ends the requests, and then what was left for afterwards, also by that.
     public static void run(Runnable requests) {
         if (AFTERWARDS.get() != null) {
             requests.run();
@@ -23,8 +23,11 @@ public final class Together {
         try {
             requests.run();
         } finally {
-            AFTERWARDS.remove();
-            runAll(afterwards);
+            try {
+                runAll(afterwards);
+            } finally {
+                AFTERWARDS.remove();
+            }
         }
     }
 

@@ -1,0 +1,143 @@
+package io.kvasir.node.service;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.table.IndexUnits;
+import io.kvasir.node.partition.TransactionId;
+import io.kvasir.node.partition.WriteCommand;
+import io.kvasir.node.partition.WriteOutcome;
+import io.kvasir.node.proposer.WriteReply;
+import io.kvasir.node.replica.Replica;
+import io.kvasir.proto.IndexCodec;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.WriteOperation;
+import io.kvasir.proto.internal.v1.WriteRequest;
+import io.kvasir.proto.internal.v1.WriteResponse;
+import io.kvasir.proto.internal.v1.WriteResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// The way of a write request through a node: checked, handed to its partition's proposer, and
+/// answered with a result for each operation.
+final class Writes {
+    private static final int OPERATIONS_MAX = 1000;
+
+    private final Access access;
+    private final CommandDecoder commands;
+
+    Writes(Access access, CommandDecoder commands) {
+        this.access = access;
+        this.commands = commands;
+    }
+
+    CompletableFuture<WriteResponse> write(WriteRequest request, Caller caller) {
+        if (request.getOperationsCount() > OPERATIONS_MAX) {
+            throw new InvalidArgumentException(
+                    "the request has "
+                            + request.getOperationsCount()
+                            + " operations; the limit is "
+                            + OPERATIONS_MAX);
+        }
+        List<KeyRange> ranges = new ArrayList<>(request.getOperationsCount());
+        for (WriteOperation operation : request.getOperationsList()) {
+            ranges.add(Access.only(ItemCodec.fromWire(operation.getKey())));
+        }
+        return access.leader(request.getPartition(), ranges, caller)
+                .thenCompose(replica -> write(request, ranges, replica, caller));
+    }
+
+    private CompletableFuture<WriteResponse> write(
+            WriteRequest request, List<KeyRange> ranges, Replica replica, Caller caller) {
+        List<WriteCommand> evaluated = new ArrayList<>(request.getOperationsCount());
+        List<Optional<WriteResult>> refused = new ArrayList<>(request.getOperationsCount());
+        for (WriteOperation operation : request.getOperationsList()) {
+            try {
+                evaluated.add(commands.of(operation));
+                refused.add(Optional.empty());
+            } catch (InvalidArgumentException e) {
+                refused.add(
+                        Optional.of(
+                                WriteResult.newBuilder()
+                                        .setError(
+                                                Failures.of(
+                                                        ErrorCode.INVALID_ARGUMENT,
+                                                        String.valueOf(e.getMessage())))
+                                        .build()));
+            }
+        }
+        return replica.proposer()
+                .submit(evaluated, caller.deadlineNanos())
+                .thenApplyAsync(
+                        reply -> {
+                            Metering.wrote(replica, evaluated, reply);
+                            if (isAll(reply, ErrorCode.WRONG_PARTITION)) {
+                                throw access.moved(ranges);
+                            }
+                            return CollectionSizes.told(
+                                    replica, request, response(replica, refused, reply));
+                        },
+                        caller.thread());
+    }
+
+    private static WriteResponse response(
+            Replica replica, List<Optional<WriteResult>> refused, WriteReply reply) {
+        if (isAll(reply, ErrorCode.NOT_LEADER)) {
+            throw new RefusedException(Failures.notLeader(replica));
+        }
+        WriteResponse.Builder response =
+                WriteResponse.newBuilder().setAppliedIndex(reply.appliedIndex());
+        int next = 0;
+        for (Optional<WriteResult> early : refused) {
+            response.addResults(
+                    early.isPresent()
+                            ? early.get()
+                            : result(replica, reply.outcomes().get(next++)));
+        }
+        return response.build();
+    }
+
+    /// Every write ended so: none was evaluated.
+    private static boolean isAll(WriteReply reply, ErrorCode code) {
+        return !reply.outcomes().isEmpty()
+                && reply.outcomes().stream()
+                        .allMatch(outcome ->
+                                outcome instanceof WriteOutcome.Failed failed
+                                        && failed.code() == code);
+    }
+
+    private static boolean isNotLeader(WriteOutcome outcome) {
+        return outcome instanceof WriteOutcome.Failed failed
+                && failed.code() == ErrorCode.NOT_LEADER;
+    }
+
+    private static WriteResult result(Replica replica, WriteOutcome outcome) {
+        WriteResult.Builder result = WriteResult.newBuilder();
+        switch (outcome) {
+            case WriteOutcome.Done(
+                            long version,
+                            int oldSize,
+                            int newSize,
+                            Optional<Bytes> attributes,
+                            List<IndexUnits> indexes) -> {
+                result.setVersion(version).setOldSizeBytes(oldSize).setNewSizeBytes(newSize);
+                indexes.forEach(each -> result.addIndexUnits(IndexCodec.toWire(each)));
+                attributes.ifPresent(bytes -> result.setAttributes(Reader.bytes(bytes)));
+            }
+            case WriteOutcome.Failed failed -> {
+                result.setError(
+                        isNotLeader(failed)
+                                ? Failures.notLeader(replica)
+                                : Failures.of(failed.code(), failed.message()));
+                result.setOldSizeBytes(failed.oldSizeBytes());
+                failed.attributes().ifPresent(bytes -> result.setAttributes(Reader.bytes(bytes)));
+            }
+            case WriteOutcome.Conflicted(TransactionId holder, long ageMs) ->
+                    result.setError(Steps.conflict(holder, ageMs));
+        }
+        return result.build();
+    }
+}

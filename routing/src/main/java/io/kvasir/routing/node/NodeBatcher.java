@@ -1,0 +1,225 @@
+package io.kvasir.routing.node;
+
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.kvasir.proto.internal.v1.WriteRequest;
+import io.kvasir.proto.internal.v1.WriteResponse;
+import io.kvasir.routing.rpc.CallResult;
+import io.kvasir.routing.rpc.Timer;
+import io.kvasir.routing.rpc.Together;
+import io.kvasir.routing.rpc.WriteManyCall.Ended;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/// A batcher of the writes to one node, whichever of its partitions they are for (decision 38). A
+/// few wait for nothing. Under load there is one call at a time, with all that waited when it
+/// began: the node then evaluates, syncs and replicates them together.
+public final class NodeBatcher {
+    /// Calls under way that carry one request each. With one alone few callers would wait for each
+    /// other, and save nothing by it.
+    public static final int ALONE_MAX = 4;
+
+    /// Requests whose deadlines differ by more do not travel together: each is answered shortly
+    /// after its own deadline at the latest.
+    public static final long DEADLINE_SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /// Calls that take longer are not waited for: a partition that is slow holds up no other.
+    static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /// A request of this size gains nothing by company.
+    static final int LARGE_BYTES = 64 << 10;
+
+    /// So many go without waiting for earlier ones.
+    static final int CALL_BYTES = 512 << 10;
+
+    static final int CALL_REQUESTS = 256;
+
+    private record Write(
+            WriteRequest request,
+            Deadline deadline,
+            CompletableFuture<CallResult<WriteResponse>> result) {}
+
+    private final WriteTarget node;
+    private final Timer timer;
+
+    private List<Write> waiting = new ArrayList<>();
+    private int waitingBytes;
+
+    /// Requests of the calls that are waited for.
+    private int underWay;
+
+    /// One of those calls carries several.
+    private boolean shared;
+
+    /// Rises when the calls under way are no longer waited for.
+    private int era;
+
+    /// Rises when those that wait are taken; tells a timer that it comes too late.
+    private long turn;
+
+    NodeBatcher(WriteTarget node, Timer timer) {
+        this.node = node;
+        this.timer = timer;
+    }
+
+    /// Requests that begin together go together.
+    CompletableFuture<CallResult<WriteResponse>> send(WriteRequest request, Deadline deadline) {
+        int bytes = request.getSerializedSize();
+        if (bytes >= LARGE_BYTES || !node.takesMany()) {
+            return node.write(request, deadline);
+        }
+        Write write = new Write(request, deadline, new CompletableFuture<>());
+        long mine;
+        boolean isFirst;
+        boolean isOpen;
+        Call full;
+        synchronized (this) {
+            waiting.add(write);
+            waitingBytes += bytes;
+            mine = turn;
+            isFirst = waiting.size() == 1;
+            isOpen = isOpen();
+            full = waitingBytes >= CALL_BYTES || waiting.size() >= CALL_REQUESTS ? take() : null;
+        }
+        if (full != null) {
+            full.begin();
+        } else if (isFirst && isOpen) {
+            Together.afterwards(() -> begin(mine));
+        } else if (isFirst) {
+            beginSoon(mine);
+        }
+        return write.result();
+    }
+
+    private boolean isOpen() {
+        return underWay < ALONE_MAX && !shared;
+    }
+
+    private void beginSoon(long ofTurn) {
+        try {
+            timer.after(WAIT_NANOS_MAX, () -> begin(ofTurn));
+        } catch (RejectedExecutionException closing) {
+            begin(ofTurn);
+        }
+    }
+
+    /// Sends those that wait, unless they have been sent.
+    private void begin(long ofTurn) {
+        Call call;
+        synchronized (this) {
+            if (ofTurn != turn || waiting.isEmpty()) {
+                return;
+            }
+            call = take();
+        }
+        call.begin();
+    }
+
+    private Call take() {
+        if (!isOpen()) {
+            era++;
+            underWay = 0;
+        }
+        Call call = new Call(waiting, era);
+        underWay += waiting.size();
+        shared = waiting.size() > 1;
+        waiting = new ArrayList<>();
+        waitingBytes = 0;
+        turn++;
+        return call;
+    }
+
+    /// Writes that were taken together.
+    private final class Call {
+        private final List<Write> writes;
+        private final int ofEra;
+
+        /// Guarded by the batcher.
+        private int open;
+
+        Call(List<Write> writes, int ofEra) {
+            this.writes = writes;
+            this.ofEra = ofEra;
+            this.open = writes.size();
+        }
+
+        /// Not in the context of whoever happens to send: when that ends, gRPC would cancel what
+        /// belongs to others.
+        void begin() {
+            Context caller = Context.ROOT.attach();
+            try {
+                writes.sort(Comparator.comparing(Write::deadline));
+                for (int from = 0; from < writes.size(); ) {
+                    List<Write> alike = alike(writes.subList(from, writes.size()));
+                    from += alike.size();
+                    if (alike.size() == 1) {
+                        sendAlone(alike.getFirst());
+                    } else {
+                        sendTogether(alike);
+                    }
+                }
+            } finally {
+                Context.ROOT.detach(caller);
+            }
+        }
+
+        private void sendAlone(Write write) {
+            var unused =
+                    node.write(write.request(), write.deadline())
+                            .thenAccept(result -> ended(write, result));
+        }
+
+        private void sendTogether(List<Write> alike) {
+            node.writeMany(
+                    alike.stream().map(Write::request).toList(),
+                    alike.getLast().deadline(),
+                    ended -> Together.run(() -> ended.forEach(each -> ended(alike, each))));
+        }
+
+        private void ended(List<Write> alike, Ended ended) {
+            Write write = alike.get(ended.position());
+            if (ended.result().isUnimplemented()) {
+                sendAlone(write);
+            } else {
+                ended(write, ended.result());
+            }
+        }
+
+        private void ended(Write write, CallResult<WriteResponse> result) {
+            boolean isNextDue;
+            long next;
+            synchronized (NodeBatcher.this) {
+                open--;
+                if (ofEra == era) {
+                    underWay--;
+                    shared &= open > 0 || writes.size() == 1;
+                }
+                isNextDue = isOpen() && !waiting.isEmpty();
+                next = turn;
+            }
+            write.result().complete(result);
+            if (isNextDue) {
+                // After the answers, so that who asks again at once is in the next call.
+                Together.afterwards(() -> NodeBatcher.this.begin(next));
+            }
+        }
+    }
+
+    /// The first of these, as many as may have the deadline of the last of them. One whose deadline
+    /// has passed stays alone, and so is not sent.
+    private static List<Write> alike(List<Write> byDeadline) {
+        Deadline first = byDeadline.getFirst().deadline();
+        Deadline latest = first.offset(DEADLINE_SPREAD_NANOS, TimeUnit.NANOSECONDS);
+        int count = 1;
+        if (!first.isExpired()) {
+            while (count < byDeadline.size() && byDeadline.get(count).deadline().isBefore(latest)) {
+                count++;
+            }
+        }
+        return byDeadline.subList(0, count);
+    }
+}

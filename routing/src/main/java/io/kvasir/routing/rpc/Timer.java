@@ -1,0 +1,10 @@
+package io.kvasir.routing.rpc;
+
+import java.util.concurrent.RejectedExecutionException;
+
+/// A timer for tasks that do not block.
+@FunctionalInterface
+public interface Timer {
+    /// @throws RejectedExecutionException where it is closing
+    void after(long nanos, Runnable task);
+}

@@ -1,0 +1,97 @@
+package io.kvasir.routing.rpc;
+
+import io.grpc.Channel;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.proto.internal.v1.WriteManyRequest;
+import io.kvasir.proto.internal.v1.WriteManyResponse;
+import io.kvasir.proto.internal.v1.WriteRequest;
+import io.kvasir.proto.internal.v1.WriteResponse;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// One call with writes to several partitions of a node. Each of them ends once, and by itself.
+public final class WriteManyCall implements StreamObserver<WriteManyResponse> {
+    /// @param position of the request in the call
+    public record Ended(int position, CallResult<WriteResponse> result) {}
+
+    private final SentProbe probe = new SentProbe();
+    private final BitSet open = new BitSet();
+    private final Consumer<List<Ended>> told;
+
+    private WriteManyCall(int requests, Consumer<List<Ended>> told) {
+        this.told = told;
+        open.set(0, requests);
+    }
+
+    /// @param told of those that end together, by one thread at a time; of all shortly after the
+    ///   deadline at the latest
+    public static void send(
+            Channel channel,
+            List<WriteRequest> requests,
+            Deadline deadline,
+            Consumer<List<Ended>> told) {
+        WriteManyCall call = new WriteManyCall(requests.size(), told);
+        try {
+            ClientCalls.asyncServerStreamingCall(
+                    channel.newCall(StorageGrpc.getWriteManyMethod(), call.probe.options(deadline)),
+                    WriteManyRequest.newBuilder().addAllRequests(requests).build(),
+                    call);
+        } catch (RuntimeException e) {
+            call.onError(e);
+        }
+    }
+
+    @Override
+    public void onNext(WriteManyResponse message) {
+        List<Ended> ended = new ArrayList<>(message.getAnswersCount());
+        for (WriteManyResponse.Answer answer : message.getAnswersList()) {
+            if (close(answer.getPosition())) {
+                ended.add(
+                        new Ended(
+                                answer.getPosition(),
+                                new CallResult.Answered<>(answer.getResponse())));
+            }
+        }
+        tell(ended);
+    }
+
+    @Override
+    public void onError(Throwable thrown) {
+        CallResult<WriteResponse> failed = probe.failed(thrown);
+        List<Ended> ended = new ArrayList<>();
+        for (int position = 0; position < open.length(); position++) {
+            if (close(position)) {
+                ended.add(new Ended(position, failed));
+            }
+        }
+        tell(ended);
+    }
+
+    @Override
+    public void onCompleted() {
+        if (!open.isEmpty()) {
+            onError(Status.INTERNAL.withDescription("an empty reply").asRuntimeException());
+        }
+    }
+
+    /// @return whether it was open
+    private synchronized boolean close(int position) {
+        boolean wasOpen = position >= 0 && open.get(position);
+        if (wasOpen) {
+            open.clear(position);
+        }
+        return wasOpen;
+    }
+
+    private void tell(List<Ended> ended) {
+        if (!ended.isEmpty()) {
+            told.accept(ended);
+        }
+    }
+}
