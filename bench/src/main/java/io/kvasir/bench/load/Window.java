@@ -11,9 +11,12 @@ import org.HdrHistogram.Histogram;
 public record Window(Duration time, Histogram latencies, long errors, Duration serverCpu) {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double MICROS_PER_MILLI = 1e3;
+    private static final Duration STALL_MAX = Duration.ofSeconds(30);
+    private static final Duration STALL_POLL = Duration.ofMillis(10);
 
     /// Measures from now on, for a while, and until what was due by then has ended, for as long
-    /// again at most.
+    /// again at most. Where nothing has ended by then it goes on until something has, for half a
+    /// minute at most: a stall is not to look like no latency and no errors.
     ///
     /// @param cpu consumed so far
     public static Window measure(Load load, Duration time, Supplier<Duration> cpu)
@@ -25,9 +28,15 @@ public record Window(Duration time, Histogram latencies, long errors, Duration s
         long start = System.nanoTime();
         Thread.sleep(time);
         load.awaitDue(time);
-        Histogram latencies = recording.takeLatencies();
+        long due = System.nanoTime();
+        Window ended = sinceLast(load, time);
+        while (ended.operations() + ended.errors == 0
+                && System.nanoTime() - due < STALL_MAX.toNanos()) {
+            Thread.sleep(STALL_POLL);
+            ended = sinceLast(load, time);
+        }
         Duration measured = Duration.ofNanos(System.nanoTime() - start);
-        return new Window(measured, latencies, recording.takeErrors(), cpu.get().minus(cpuBefore));
+        return new Window(measured, ended.latencies, ended.errors, cpu.get().minus(cpuBefore));
     }
 
     /// All that has ended since the last window of this load did.

@@ -67,6 +67,17 @@ class OpenLoopTest {
     }
 
     @Test
+    void aWindowInWhichNothingEndsGoesOnUntilSomethingHas() throws Exception {
+        Duration time = Duration.ofMillis(10);
+        try (Load loop = OpenLoop.start(_ -> Thread.sleep(300), 1, 1, dice)) {
+            Window window = Window.measure(loop, time, () -> Duration.ZERO);
+
+            assertThat(window.operations()).isPositive();
+            assertThat(window.percentileMillis(50)).isGreaterThan(250);
+        }
+    }
+
+    @Test
     void aClosedLoopForgetsWhatWasDueMeanwhile() throws Exception {
         AtomicInteger calls = new AtomicInteger();
         CountDownLatch enough = new CountDownLatch(40);
