@@ -34,7 +34,7 @@ enum ExpectedError {
     /// complains where a peer asks a replica that it closes.
     OTHER_BUILD(
             "start a newer version|this version reads|its build is of level"
-                    + "|ServerNotReadyException",
+                    + "|ServerNotReadyException|Failed appendEntries.*it is CLOSED",
             FaultKind.UPGRADE);
 
     /// What was under way when the fault was healed may end so.

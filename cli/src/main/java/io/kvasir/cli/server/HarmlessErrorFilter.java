@@ -17,6 +17,11 @@ public final class HarmlessErrorFilter extends Filter<ILoggingEvent> {
             List.of(
                     // A peer asked a replica that is being closed; it is told, and asks again.
                     Pattern.compile("\\norg\\.apache\\.ratis\\.[\\w.]*ServerNotReadyException: "),
+                    // The same, where the replica was closed in the middle of the request.
+                    Pattern.compile(
+                            "(?s)(Failed appendEntries|installSnapshot failed).*"
+                                    + "\\njava\\.lang\\.IllegalStateException: \\S+RaftLog is"
+                                    + " expected to be opened but it is CLOSED"),
                     // A replica was told twice at once that it gets a copy. Both write the same
                     // members by way of one temporary file, and the slower finds it gone.
                     Pattern.compile(

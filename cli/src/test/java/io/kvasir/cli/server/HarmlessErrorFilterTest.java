@@ -17,6 +17,20 @@ class HarmlessErrorFilterTest {
     private static final String RATIS = "org.apache.ratis.server.RaftServer$Division";
     private static final String COPYING = "inProgressInstallSnapshotRequest: 8 is not eligible";
     private static final String MEMBERS = "Failed writing configuration to file:raft-meta.conf";
+    private static final String CLOSED =
+            "a@g1-SegmentedRaftLog is expected to be opened but it is CLOSED";
+
+    @Test
+    void aClosedLogIsHarmlessOnlyWhereAPeersRequestMeetsIt() {
+        assertThat(
+                        decided(
+                                RATIS,
+                                "a@g1: Failed appendEntries* b->a#809-t7",
+                                new IllegalStateException(CLOSED)))
+                .isEqualTo(FilterReply.DENY);
+        assertThat(decided(RATIS, "a@g1 failed after 7736", new IllegalStateException(CLOSED)))
+                .isEqualTo(FilterReply.NEUTRAL);
+    }
 
     @Test
     void whatIsHarmlessIsKeptOutOfTheLog() {
