@@ -17,6 +17,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.model.partition.Partition;
 import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.ItemKeys;
 import io.kvasir.model.table.StreamChange;
@@ -147,16 +148,11 @@ class FollowedTableTest {
                         CompletableFuture.allOf(
                                 CompletableFuture.runAsync(() -> follow(one, byRouter, writes)),
                                 CompletableFuture.runAsync(() -> follow(other, directly, writes)));
-                for (int i = 0; i < writes; i++) {
-                    if (i == 100 || i == 250) {
-                        split(client, key("k" + i % 19));
-                    } else if (i == 400) {
-                        merge(client);
-                    }
-                    client.put(
-                            PutItem.into(
-                                    "Busy", key("k" + i % 20).with("n", AttributeValue.of(i))));
-                }
+                write(client, 0, 100);
+                whileDividing(client, key("k5"), () -> write(client, 100, 250));
+                whileDividing(client, key("k3"), () -> write(client, 250, 400));
+                whileMerging(client, () -> write(client, 400, 500));
+                write(client, 500, writes);
                 assertThat(reading).succeedsWithin(WAIT);
                 assertOrdered(byRouter, writes);
                 assertOrdered(directly, writes);
@@ -164,6 +160,12 @@ class FollowedTableTest {
                 await().atMost(WAIT)
                         .until(() -> one.next(Duration.ofSeconds(1)).isEmpty() && one.isOver());
             }
+        }
+    }
+
+    private static void write(KvasirClient client, int from, int until) {
+        for (int i = from; i < until; i++) {
+            client.put(PutItem.into("Busy", key("k" + i % 20).with("n", AttributeValue.of(i))));
         }
     }
 
@@ -177,32 +179,35 @@ class FollowedTableTest {
         return ItemKeys.ofKey(busy, key);
     }
 
-    private static long holding(KvasirClient client, Bytes key) {
+    private static Partition holding(KvasirClient client, Bytes key) {
         return client.describeCluster().getPartitionsList().stream()
                 .map(status -> ClusterCodec.fromWire(status.getPartition()))
                 .filter(each -> each.range().contains(key))
                 .findFirst()
-                .orElseThrow()
-                .id()
-                .value();
+                .orElseThrow();
     }
 
-    /// Divides the partition that holds a key of the table.
-    private static void split(KvasirClient client, Item key) {
+    /// Divides the partition that holds a key of the table, and waits for that after the work.
+    private static void whileDividing(KvasirClient client, Item key, Runnable work) {
         Bytes at = global(client, key);
-        client.admin().split(holding(client, at), Optional.of(at));
+        client.admin().split(holding(client, at).id().value(), Optional.of(at));
+        work.run();
+        await().atMost(WAIT).until(() -> holding(client, at).range().start().equals(at));
     }
 
-    /// Has the partition with the table's first keys absorb the next one.
-    private static void merge(KvasirClient client) {
+    /// Has the partition with the table's first keys absorb the next one, and waits for that after
+    /// the work.
+    private static void whileMerging(KvasirClient client, Runnable work) {
         Bytes first =
                 IntStream.range(0, 20)
                         .mapToObj(i -> global(client, key("k" + i)))
                         .min(Comparator.naturalOrder())
                         .orElseThrow();
-        int before = client.describeCluster().getPartitionsCount();
-        client.admin().merge(holding(client, first));
-        await().atMost(WAIT).until(() -> client.describeCluster().getPartitionsCount() < before);
+        Partition left = holding(client, first);
+        client.admin().merge(left.id().value());
+        work.run();
+        await().atMost(WAIT)
+                .until(() -> holding(client, left.range().end()).id().equals(left.id()));
     }
 
     private static void assertOrdered(List<ItemChange> found, int writes) {
