@@ -23,6 +23,7 @@ import io.kvasir.cli.transfer.ImportCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -31,7 +32,7 @@ import picocli.CommandLine.HelpCommand;
 
 /// The entry of the `kvasir` command.
 @Command(
-        name = "kvasir",
+        name = Kvasir.NAME,
         description = "A self-hosted, horizontally scaling key-value and document store.",
         mixinStandardHelpOptions = true,
         version = "Kvasir 0.1.0-SNAPSHOT",
@@ -45,8 +46,9 @@ import picocli.CommandLine.HelpCommand;
             "4:the outcome of a write is unknown: it may have happened",
         })
 public final class Kvasir {
-    /// In the order of the help. What is not asked for is not even looked at: reading the options
-    /// of all of them took most of a short command's time.
+    static final String NAME = "kvasir";
+
+    /// In the order of the help.
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     static {
@@ -87,15 +89,14 @@ public final class Kvasir {
         return prepared(command, screen);
     }
 
-    /// With no more than the subcommand that these arguments begin with, where they do.
-    private static CommandLine commandLineFor(String[] arguments, Screen screen) {
+    /// With no more than the subcommands that these arguments begin with, where they do.
+    static CommandLine commandLineFor(String[] arguments, Screen screen) {
         @Nullable Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
         if (named == null || named == HelpCommand.class) {
             return commandLine(screen);
         }
-        CommandLine command = new CommandLine(new Kvasir(), new CommandFactory(screen));
-        command.addSubcommand(named);
-        return prepared(command, screen);
+        return prepared(
+                CommandPath.of(named, List.of(arguments), new CommandFactory(screen)), screen);
     }
 
     private static CommandLine prepared(CommandLine command, Screen screen) {

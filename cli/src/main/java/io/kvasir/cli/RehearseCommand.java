@@ -44,6 +44,22 @@ public final class RehearseCommand implements Callable<Integer> {
     private static final String PART = "p";
     private static final String SORT = "s";
 
+    /// Of the virtual machine that learns for commands: it is to load the classes that they load.
+    private static final List<String> OF_COMMANDS =
+            List.of(
+                    "--enable-native-access=ALL-UNNAMED",
+                    "--sun-misc-unsafe-memory-access=allow",
+                    "-XX:+UseCompactObjectHeaders",
+                    // It alone writes objects, which others read too.
+                    "-XX:+UseG1GC",
+                    "-XX:TieredStopAtLevel=1",
+                    "-Dio.netty.transport.noNative=true",
+                    "-Dio.netty.jfr.enabled=false",
+                    // With profiles each command would compile all that the rehearsal did.
+                    "-XX:+IgnoreUnrecognizedVMOptions",
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-AOTRecordTraining");
+
     private final Screen screen;
 
     @Option(names = "--rounds", defaultValue = "40")
@@ -111,18 +127,9 @@ public final class RehearseCommand implements Callable<Integer> {
     }
 
     private static void rehearseCommands(Path learned, String endpoint) throws Exception {
-        List<String> command =
-                new ArrayList<>(
-                        Build.present()
-                                .command(
-                                        List.of(
-                                                "--enable-native-access=ALL-UNNAMED",
-                                                "--sun-misc-unsafe-memory-access=allow",
-                                                "-XX:+UseCompactObjectHeaders",
-                                                // It alone writes objects, which others read too.
-                                                "-XX:+UseG1GC",
-                                                "-XX:TieredStopAtLevel=1",
-                                                "-XX:AOTCacheOutput=" + learned)));
+        List<String> options = new ArrayList<>(OF_COMMANDS);
+        options.add("-XX:AOTCacheOutput=" + learned);
+        List<String> command = new ArrayList<>(Build.present().command(options));
         command.addAll(List.of(Build.MAIN_CLASS, "rehearse", "--ask", endpoint));
         int status = new ProcessBuilder(command).inheritIO().start().waitFor();
         if (status != 0) {

@@ -3,6 +3,8 @@ package io.kvasir.cli.option;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -122,6 +124,8 @@ public final class Connection {
     private static KvasirClient client(List<String> endpoints, Duration timeout) {
         // It says with its stack, for each attempt, what the command says at the end.
         GRPC_LOG.setLevel(Level.OFF);
+        // Or Netty has the log of servers set up, which takes a tenth of a command's time.
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         return KvasirClient.builder().endpoints(endpoints).timeout(timeout).build();
     }
 
