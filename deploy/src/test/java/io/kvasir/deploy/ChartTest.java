@@ -1,14 +1,13 @@
 package io.kvasir.deploy;
 
+import static io.kvasir.deploy.Chart.covers;
+import static io.kvasir.deploy.Chart.name;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import io.kvasir.control.app.ControlPlaneConfig;
 import io.kvasir.node.app.NodeConfig;
@@ -54,10 +53,9 @@ class ChartTest {
             Pattern.compile("[a-z0-9-]+\\.data\\.svc\\.cluster\\.local");
 
     @TempDir private static Path folder;
-    private static Helm chart;
+    private static Chart chart;
     private static List<JsonNode> objects = List.of();
 
-    /// This library renders for Kubernetes 1.20, and no hooks.
     @BeforeAll
     static void prepare() throws IOException {
         try (Stream<Path> files = Files.walk(CHART_FOLDER)) {
@@ -67,38 +65,17 @@ class ChartTest {
                 Files.copy(file, copy);
             }
         }
-        leaveOut("Chart.yaml", "kubeVersion: \">=1.23.0-0\"");
-        leaveOut("templates/test.yaml", "    helm.sh/hook: test");
-        chart = new Helm(folder);
-        render();
-    }
-
-    private static void leaveOut(String file, String line) throws IOException {
-        String text = Files.readString(folder.resolve(file));
-        assertThat(text).contains("\n" + line + "\n");
-        Files.writeString(folder.resolve(file), text.replace("\n" + line + "\n", "\n"));
-    }
-
-    private static void render() throws IOException {
-        String text =
-                chart.template()
-                        .withName("kv")
-                        .withNamespace("data")
-                        .withValuesFile(
-                                Repository.ROOT.resolve(
-                                        "deploy/src/test/resources/every-choice.yaml"))
-                        .call();
-        try (MappingIterator<JsonNode> documents =
-                new YAMLMapper().readerFor(JsonNode.class).readValues(text)) {
-            objects = documents.readAll().stream().filter(JsonNode::isObject).toList();
-        }
+        chart = Chart.in(folder);
+        objects =
+                chart.objects(
+                        Repository.ROOT.resolve("deploy/src/test/resources/every-choice.yaml"));
         // Nodes, control planes, routers and two triggers.
         assertThat(workloads()).hasSize(5);
     }
 
     @Test
     void helmFindsNoFault() {
-        LintResult result = chart.lint().call();
+        LintResult result = chart.helm().lint().call();
         assertThat(result.isFailed()).as(String.join("\n", result.getMessages())).isFalse();
     }
 
@@ -188,7 +165,7 @@ class ChartTest {
         "routers.ingress.enabled, true, routers.ingress.host"
     })
     void whatCannotBeIsRefusedByName(String value, String given, String named) {
-        assertThatThrownBy(() -> chart.template().set(value, given).call())
+        assertThatThrownBy(() -> chart.helm().template().set(value, given).call())
                 .hasMessageContaining(named);
     }
 
@@ -287,12 +264,6 @@ class ChartTest {
                 .orElseThrow();
     }
 
-    private static boolean covers(JsonNode labels, JsonNode selector) {
-        return !selector.isEmpty()
-                && selector.properties().stream()
-                        .allMatch(each -> each.getValue().equals(labels.get(each.getKey())));
-    }
-
     /// Whatever makes pods.
     private static List<JsonNode> workloads() {
         return objects.stream().filter(each -> each.at("/spec/template").isObject()).toList();
@@ -329,9 +300,5 @@ class ChartTest {
             }
         }
         return flags;
-    }
-
-    private static String name(JsonNode object) {
-        return object.at("/metadata/name").asText();
     }
 }

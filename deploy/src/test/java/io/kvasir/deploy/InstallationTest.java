@@ -3,8 +3,10 @@ package io.kvasir.deploy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvasir.chaos.cluster.Namespaces;
 import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -38,6 +40,7 @@ class InstallationTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Pattern ADDRESS = Pattern.compile("gRPC +(\\S+)");
     private static final Pattern START = Pattern.compile("ExecStart=(.+)");
+    private static final String FIRST_ITEM = "Nina Simone  Sinnerman  1965";
     private static final int NO_COPY = 77;
 
     /// Runs commands as root in a folder that begins as this machine's files: FOLDER PACKAGE
@@ -79,7 +82,7 @@ class InstallationTest {
     static void pack() throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Repository.ROOT.resolve("deploy/package").toString());
-        command.addAll(List.of(VERSION, packages.toString(), "archive"));
+        command.addAll(List.of(VERSION, packages.toString(), "archive", "runtime", "chart"));
         if (isThere("dpkg-deb")) {
             command.add("deb");
         }
@@ -107,7 +110,7 @@ class InstallationTest {
     void theArchiveRunsWithJava25() throws Exception {
         Path archive = packages.resolve("kvasir-" + VERSION + ".tar.gz");
         assertThat(Files.size(archive)).isLessThan(ARCHIVE_BYTES_MAX);
-        user.run(Map.of(), "tar", "-xzf", archive.toString());
+        unpack(archive.getFileName().toString());
         Path kvasir = user.home().resolve("kvasir-" + VERSION).resolve("kvasir");
         Map<String, String> java = Map.of("JAVA25_HOME", System.getProperty("java.home"));
 
@@ -124,6 +127,29 @@ class InstallationTest {
         awaitWhileRunning(() -> Repository.text(log).contains("Ctrl-C stops it"));
 
         doFirstSession(kvasir, java, found(ADDRESS, Repository.text(log)));
+    }
+
+    /// With the values for a trial, and the archive that brings its Java in the place of the image.
+    @Test
+    void thePodsOfTheChartBecomeACluster() throws Exception {
+        Namespaces.missing().ifPresent(reason -> abort("SKIPPED: there are no pods: " + reason));
+        String machine = run("uname", "-m").strip();
+        unpack("kvasir-" + VERSION + "-linux-" + machine + ".tar.gz");
+        unpack("kvasir-chart-" + VERSION + ".tgz");
+        Path chart = user.home().resolve("kvasir");
+        Path values =
+                Files.writeString(
+                        folder.resolve("trial.yaml"),
+                        blockWith("replication-factor: 1", chart.resolve("README.md")));
+
+        String said =
+                new Pods(Chart.in(chart).objects(values))
+                        .run(
+                                folder,
+                                user.home().resolve("kvasir-" + VERSION),
+                                firstSession("kvasir"));
+
+        assertThat(said).contains("kv-node-0", FIRST_ITEM);
     }
 
     @Test
@@ -256,21 +282,31 @@ class InstallationTest {
         }
     }
 
-    /// With the very lines of the README.
+    private void unpack(String archive) throws Exception {
+        user.run(Map.of(), "tar", "-xzf", packages.resolve(archive).toString());
+    }
+
     private void doFirstSession(Path kvasir, Map<String, String> java, String router)
             throws Exception {
-        String session =
-                Markdown.of(Repository.ROOT.resolve("README.md")).blocks().stream()
-                        .map(Markdown.Code::text)
-                        .filter(text -> text.contains("kvasir table create"))
-                        .findFirst()
-                        .orElseThrow()
-                        .replaceAll("(?m)^\\S*kvasir ", kvasir + " ");
         Map<String, String> environment = new HashMap<>(java);
         environment.put("KVASIR_ENDPOINT", router);
 
-        assertThat(user.run(environment, "bash", "-ec", session))
-                .contains("Nina Simone  Sinnerman  1965");
+        assertThat(user.run(environment, "bash", "-ec", firstSession(kvasir.toString())))
+                .contains(FIRST_ITEM);
+    }
+
+    /// The very lines of the README.
+    private static String firstSession(String kvasir) {
+        return blockWith("kvasir table create", Repository.ROOT.resolve("README.md"))
+                .replaceAll("(?m)^\\S*kvasir ", kvasir + " ");
+    }
+
+    private static String blockWith(String words, Path document) {
+        return Markdown.of(document).blocks().stream()
+                .map(Markdown.Code::text)
+                .filter(text -> text.contains(words))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static String run(String... command) throws Exception {

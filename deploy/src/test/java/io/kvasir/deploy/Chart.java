@@ -1,0 +1,56 @@
+package io.kvasir.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.marcnuri.helm.Helm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// The Helm chart, for the release `kv` in the namespace `data`.
+record Chart(Helm helm) {
+    static final String RELEASE = "kv";
+    static final String NAMESPACE = "data";
+
+    /// @param folder a copy of the chart, which is changed: this library renders for Kubernetes
+    ///   1.20, and no hooks
+    static Chart in(Path folder) throws IOException {
+        leaveOut(folder.resolve("Chart.yaml"), "kubeVersion: \">=1.23.0-0\"");
+        leaveOut(folder.resolve("templates/test.yaml"), "    helm.sh/hook: test");
+        return new Chart(new Helm(folder));
+    }
+
+    private static void leaveOut(Path file, String line) throws IOException {
+        String text = Files.readString(file);
+        assertThat(text).contains("\n" + line + "\n");
+        Files.writeString(file, text.replace("\n" + line + "\n", "\n"));
+    }
+
+    /// What Kubernetes is given.
+    List<JsonNode> objects(Path values) throws IOException {
+        String text =
+                helm.template()
+                        .withName(RELEASE)
+                        .withNamespace(NAMESPACE)
+                        .withValuesFile(values)
+                        .call();
+        try (MappingIterator<JsonNode> documents =
+                new YAMLMapper().readerFor(JsonNode.class).readValues(text)) {
+            return documents.readAll().stream().filter(JsonNode::isObject).toList();
+        }
+    }
+
+    static String name(JsonNode object) {
+        return object.at("/metadata/name").asText();
+    }
+
+    static boolean covers(JsonNode labels, JsonNode selector) {
+        return !selector.isEmpty()
+                && selector.properties().stream()
+                        .allMatch(each -> each.getValue().equals(labels.get(each.getKey())));
+    }
+}

@@ -1,0 +1,56 @@
+#!/usr/bin/env bash
+# Stands in for Kubernetes: runs pods in network namespaces, as the image's user, and with nothing to write to but their volumes.
+#
+#   unshare --mount --net --pid --fork --kill-child --mount-proc pods.sh FOLDER KVASIR
+#
+# FOLDER has `hosts`, with the names of services, and `steps.sh`, which calls the functions below. KVASIR is the folder that the
+# image has in /opt/kvasir. Nothing outside of FOLDER is touched, and everything ends with this.
+set -euo pipefail
+
+folder=$1
+trap '[ $? -eq 0 ] || tail -n 20 "$folder"/*.log' EXIT
+
+mkdir -p /run/netns
+mount -t tmpfs netns /run/netns
+ip link add br0 type bridge
+ip link set br0 up
+mount --bind "$folder/hosts" /etc/hosts
+mount -t tmpfs image /opt
+mount -t tmpfs image /var/lib
+mkdir /opt/kvasir /var/lib/kvasir
+mount --bind -o ro "$2" /opt/kvasir
+
+run() { # NUMBER VOLUMES [VARIABLE=VALUE…] COMMAND…
+  ip netns add "pod$1"
+  ip link add "p$1" type veth peer name eth0 netns "pod$1"
+  ip link set "p$1" master br0 up
+  ip -n "pod$1" addr add "10.0.0.$1/24" dev eth0
+  ip -n "pod$1" link set eth0 up
+  ip -n "pod$1" link set lo up
+  # shellcheck disable=SC2016
+  ip netns exec "pod$1" bash -ec '
+    for volume in $1; do mount -t tmpfs -o uid=10001,mode=700 volume "$volume"; done
+    mount -o remount,bind,ro /
+    cd /var/lib/kvasir
+    exec setpriv --reuid=10001 --regid=10001 --clear-groups env -i PATH=/opt/kvasir:/usr/bin:/bin \
+      KVASIR_REHEARSAL=off KVASIR_JAVA_OPTS=-XX:TieredStopAtLevel=1 "${@:2}"' pod "${@:2}"
+}
+
+declare -A servers
+start() { # as for run
+  run "$@" >"$folder/pod$1.log" 2>&1 </dev/null &
+  servers[$1]=$!
+}
+
+await_ready() { # NUMBER PORT PATH
+  # shellcheck disable=SC2016
+  local probe='exec 3<>"/dev/tcp/10.0.0.$1/$2" && printf "GET $3 HTTP/1.1\r\nHost: pod\r\n\r\n" >&3 && read -r _ status _ <&3 && [ "$status" = 200 ]'
+  until ip netns exec "pod$1" bash -c "$probe" probe "$@" 2>/dev/null; do
+    kill -0 "${servers[@]}"
+    [ $SECONDS -lt 240 ] || { echo "pod $1 does not get ready"; exit 1; }
+    sleep 0.2
+  done
+}
+
+# shellcheck source=/dev/null
+. "$folder/steps.sh"
