@@ -6,6 +6,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
@@ -38,6 +39,9 @@ final class RocksOptions implements AutoCloseable {
     private static final long MEMTABLE_BYTES_MIN = 64L << 10;
 
     private static final long SST_BYTES = 64L << 20;
+
+    /// RocksDB's own choice, 3, takes a quarter to a half more CPU for 1.5% less disk.
+    private static final int ZSTD_LEVEL = 1;
 
     /// More compactions at once than processors only take them from requests.
     private static final int BACKGROUND_JOBS =
@@ -83,6 +87,7 @@ final class RocksOptions implements AutoCloseable {
         WriteBufferManager writeBuffers = new WriteBufferManager(writeBufferBytes, cache);
         BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY, false);
         SstFileManager files = deletingSlowly();
+        CompressionOptions zstd = new CompressionOptions().setEnabled(true).setLevel(ZSTD_LEVEL);
         database =
                 new DBOptions()
                         .setCreateIfMissing(true)
@@ -109,12 +114,22 @@ final class RocksOptions implements AutoCloseable {
                         .setCompressionType(CompressionType.LZ4_COMPRESSION)
                         // A quarter less disk than LZ4 for a third more CPU of compactions.
                         .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
+                        .setBottommostCompressionOptions(zstd)
                         .setWriteBufferSize(Math.min(MEMTABLE_BYTES_MAX, writeBufferBytes / 2))
                         .setArenaBlockSize(MEMTABLE_BYTES_MIN)
                         .setMaxWriteBufferNumber(MEMTABLES_MAX)
                         .setLevelCompactionDynamicLevelBytes(true)
                         .setTargetFileSizeBase(SST_BYTES);
-        owned = List.of(columnFamily, database, files, writeBuffers, bloom, statistics, cache);
+        owned =
+                List.of(
+                        columnFamily,
+                        zstd,
+                        database,
+                        files,
+                        writeBuffers,
+                        bloom,
+                        statistics,
+                        cache);
     }
 
     private static SstFileManager deletingSlowly() {
