@@ -143,12 +143,12 @@ public final class Counting {
     }
 
     private int before(Bytes key, ItemLookup items) {
+        credit = Math.min(CREDIT_MAX, credit + 1);
         int known = sizes.get(key);
         return known == NOT_KNOWN ? look(key, items) : known;
     }
 
     private int look(Bytes key, ItemLookup items) {
-        credit = Math.min(CREDIT_MAX, credit + 1);
         Lookup found = items.head(key, Tier.CACHE);
         if (found instanceof Lookup.NotCached && credit >= DISK_LOOK_PRICE) {
             credit -= DISK_LOOK_PRICE;

@@ -18,7 +18,11 @@ public final class KnownSizes {
     private static final int SLOTS_MIN = 1 << 16;
     private static final int SLOTS_MAX = 1 << 23;
 
-    /// The others are the hash's upper ones; its lower ones are the slot's number.
+    /// Slots in which a key may be. With one, two keys of a slot would push each other out for
+    /// good, however empty the table is.
+    private static final int WAYS = 4;
+
+    /// The others are the hash's upper ones; its lower ones tell a key's first slot.
     private static final int SIZE_BITS = 20;
 
     private static final long SIZE_MASK = (1L << SIZE_BITS) - 1;
@@ -52,6 +56,8 @@ public final class KnownSizes {
         /// Tells this view's items from those of others.
         private long salt;
 
+        private int replaced;
+
         private View() {
             forget();
         }
@@ -64,25 +70,44 @@ public final class KnownSizes {
         @Override
         public int get(Bytes key) {
             long hash = hash(key);
-            long slot = slots.get(number(hash));
-            return ((slot ^ hash) & ~SIZE_MASK) == 0 && (slot & SIZE_MASK) != 0
-                    ? (int) (slot & SIZE_MASK) - OFFSET
-                    : NOT_KNOWN;
+            for (int way = 0; way < WAYS; way++) {
+                long slot = slots.get(first(hash) + way);
+                if (isOf(hash, slot)) {
+                    return (slot & SIZE_MASK) == 0 ? NOT_KNOWN : (int) (slot & SIZE_MASK) - OFFSET;
+                }
+            }
+            return NOT_KNOWN;
         }
 
         @Override
         public void put(Bytes key, int size) {
             long hash = hash(key);
             long known = size + OFFSET <= SIZE_MASK ? size + OFFSET : 0;
-            slots.set(number(hash), (hash & ~SIZE_MASK) | known);
+            slots.set(place(hash), (hash & ~SIZE_MASK) | known);
+        }
+
+        /// The slot that a key has, or an empty one, or each in turn. A key never has two, for only
+        /// this view puts it there, and slots are filled in order and never emptied.
+        private int place(long hash) {
+            for (int way = 0; way < WAYS; way++) {
+                long slot = slots.get(first(hash) + way);
+                if (slot == 0 || isOf(hash, slot)) {
+                    return first(hash) + way;
+                }
+            }
+            return first(hash) + Math.floorMod(replaced++, WAYS);
+        }
+
+        private static boolean isOf(long hash, long slot) {
+            return ((slot ^ hash) & ~SIZE_MASK) == 0;
         }
 
         private long hash(Bytes key) {
             return HASH.hashBytesToLong(key.array()) ^ salt;
         }
 
-        private int number(long hash) {
-            return (int) hash & (slots.length() - 1);
+        private int first(long hash) {
+            return (int) hash & (slots.length() - WAYS);
         }
     }
 }

@@ -237,6 +237,18 @@ class CountsTest {
     }
 
     @Test
+    void writesOfKnownItemsPayForTheLooksOfOthers() {
+        isCold = true;
+        for (int fresh = 1; fresh < 100; fresh++) {
+            for (int i = 0; i < 40; i++) {
+                write(whole, put(key(TABLE, 0), 10));
+            }
+            write(whole, put(key(TABLE, fresh), 10));
+        }
+        assertCounted(whole, TABLE, 100, 1000);
+    }
+
+    @Test
     void whatIsWrittenSinceTheLookStaysCounted() {
         fill(whole, TABLE, 0, 10);
         Recount seen = look(whole, TABLE);
