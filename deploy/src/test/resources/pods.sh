@@ -10,10 +10,8 @@ set -euo pipefail
 folder=$1
 trap '[ $? -eq 0 ] || tail -n 20 "$folder"/*.log' EXIT
 
-mkdir -p /run/netns
-mount -t tmpfs netns /run/netns
-ip link add br0 type bridge
-ip link set br0 up
+# shellcheck source=network.sh
+. "$(dirname "$0")/network.sh"
 mount --bind "$folder/hosts" /etc/hosts
 mount -t tmpfs image /opt
 mount -t tmpfs image /var/lib
@@ -21,14 +19,9 @@ mkdir /opt/kvasir /var/lib/kvasir
 mount --bind -o ro "$2" /opt/kvasir
 
 run() { # NUMBER VOLUMES [VARIABLE=VALUE…] COMMAND…
-  ip netns add "pod$1"
-  ip link add "p$1" type veth peer name eth0 netns "pod$1"
-  ip link set "p$1" master br0 up
-  ip -n "pod$1" addr add "10.0.0.$1/24" dev eth0
-  ip -n "pod$1" link set eth0 up
-  ip -n "pod$1" link set lo up
+  add_host "$1"
   # shellcheck disable=SC2016
-  ip netns exec "pod$1" bash -ec '
+  ip netns exec "h$1" bash -ec '
     for volume in $1; do mount -t tmpfs -o uid=10001,mode=700 volume "$volume"; done
     mount -o remount,bind,ro /
     cd /var/lib/kvasir
@@ -45,7 +38,7 @@ start() { # as for run
 await_ready() { # NUMBER PORT PATH
   # shellcheck disable=SC2016
   local probe='exec 3<>"/dev/tcp/10.0.0.$1/$2" && printf "GET $3 HTTP/1.1\r\nHost: pod\r\n\r\n" >&3 && read -r _ status _ <&3 && [ "$status" = 200 ]'
-  until ip netns exec "pod$1" bash -c "$probe" probe "$@" 2>/dev/null; do
+  until ip netns exec "h$1" bash -c "$probe" probe "$@" 2>/dev/null; do
     kill -0 "${servers[@]}"
     [ $SECONDS -lt 240 ] || { echo "pod $1 does not get ready"; exit 1; }
     sleep 0.2

@@ -9,19 +9,9 @@ set -euo pipefail
 
 folder=$1
 
-mkdir -p /run/netns
-mount -t tmpfs netns /run/netns
-ip link set lo up
-ip link add br0 type bridge
-ip link set br0 up
-for number in 11 12 13 20; do
-  ip netns add "m$number"
-  ip link add "p$number" type veth peer name eth0 netns "m$number"
-  ip link set "p$number" master br0 up
-  ip -n "m$number" addr add "10.0.0.$number/24" dev eth0
-  ip -n "m$number" link set eth0 up
-  ip -n "m$number" link set lo up
-done
+# shellcheck source=network.sh
+. "$(dirname "$0")/network.sh"
+for number in 11 12 13 20; do add_host "$number"; done
 
 # What systemd would do with the units of the package.
 mkdir -p "$folder/bin"
@@ -44,11 +34,11 @@ on() {
   mkdir -p "$machine/etc" "$machine/data"
   sed "s,/etc/kvasir,$machine/etc,g; s,/var/lib/kvasir,$machine/data,g" "$folder/$2.sh" >"$machine/$2.sh"
   echo "== $2: machine $1"
-  MACHINE=$machine PATH=$folder/bin:$PATH ip netns exec "m$1" bash -euo pipefail "$machine/$2.sh"
+  MACHINE=$machine PATH=$folder/bin:$PATH ip netns exec "h$1" bash -euo pipefail "$machine/$2.sh"
 }
 
 # Whether a client's machine reaches a port.
-reaches() { ip netns exec m20 timeout 10 bash -c ": </dev/tcp/10.0.0.$1/$2" 2>/dev/null; }
+reaches() { ip netns exec h20 timeout 10 bash -c ": </dev/tcp/10.0.0.$1/$2" 2>/dev/null; }
 
 for number in 11 12 13; do on "$number" each; done
 on 11 one
@@ -58,6 +48,6 @@ for port in 7400 7480 7500 7501 7502 7600 7601 7602; do
   ! reaches 12 "$port" || { echo "clients reach port $port"; exit 1; }
 done
 
-ip -n m11 link set eth0 down
+ip -n h11 link set eth0 down
 xargs kill -9 <"$folder/m11/pids"
 on 12 another

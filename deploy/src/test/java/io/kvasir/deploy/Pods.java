@@ -80,18 +80,7 @@ final class Pods {
     String run(Path folder, Path kvasir, String session) throws Exception {
         Files.writeString(folder.resolve("hosts"), hosts());
         writeSteps(folder.resolve("steps.sh"), session);
-        return PlainUser.output(
-                new ProcessBuilder(
-                        "unshare",
-                        "--mount",
-                        "--net",
-                        "--pid",
-                        "--fork",
-                        "--kill-child",
-                        "--mount-proc",
-                        Repository.ROOT.resolve("deploy/src/test/resources/pods.sh").toString(),
-                        folder.toString(),
-                        kvasir.toString()));
+        return new IsolatedScript("pods.sh").run(folder, kvasir);
     }
 
     private void writeSteps(Path file, String session) throws IOException {

@@ -31,33 +31,11 @@ class ThreeMachinesTest {
         write("another", "# on another machine");
         writeCommand();
 
-        Path output = folder.resolve("output");
-        Process process =
-                new ProcessBuilder(
-                                "unshare",
-                                "--mount",
-                                "--net",
-                                "--pid",
-                                "--fork",
-                                "--kill-child",
-                                "--mount-proc",
-                                Repository.ROOT
-                                        .resolve("deploy/src/test/resources/three-machines.sh")
-                                        .toString(),
-                                folder.toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
-        try {
-            int status = process.waitFor();
-            String said = Files.readString(output);
-            assertThat(status).as(said).isZero();
-            assertThat(said.substring(said.indexOf("== another")))
-                    .contains("Sinnerman")
-                    .contains("Feeling Good");
-        } finally {
-            process.destroyForcibly().waitFor();
-        }
+        String said = new IsolatedScript("three-machines.sh").run(folder);
+
+        assertThat(said.substring(said.indexOf("== another")))
+                .contains("Sinnerman")
+                .contains("Feeling Good");
     }
 
     /// All blocks of the page that begin so, as one script: a shell keeps its variables.
