@@ -173,6 +173,14 @@ final class ElasticWorld implements AutoCloseable {
         return client;
     }
 
+    /// The router, and the control planes and nodes that run.
+    List<Object> servers() {
+        List<Object> servers = new ArrayList<>(List.of(router));
+        servers.addAll(controls.values());
+        servers.addAll(nodes.values());
+        return servers;
+    }
+
     /// The control plane that leads ends.
     ///
     /// @return its id

@@ -3,18 +3,30 @@ package io.kvasir.runtime.http;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
 import io.helidon.webserver.WebServer;
+import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import io.kvasir.model.Bytes;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /// Serves `/metrics` in Prometheus' text format, `/healthz` (the process runs) and `/readyz` (it
 /// serves: 200, or 503 with the reason why not), and the pages of its component.
 public final class AdminServer implements AutoCloseable {
+    private static final Page OK = text(Status.OK_200, "ok\n");
+    private static final Page NOT_FOUND = text(Status.NOT_FOUND_404, "no such page\n");
+
     private final WebServer server;
 
-    private AdminServer(WebServer server) {
+    /// None once it is closed. Helidon 4.5.0 never cancels its timer of idle connections, which
+    /// would keep the routes, and through them the whole component, for as long as the process.
+    private final AtomicReference<Page.Source> shown;
+
+    private AdminServer(WebServer server, AtomicReference<Page.Source> shown) {
         this.server = server;
+        this.shown = shown;
     }
 
     /// @param port 0 for any
@@ -34,36 +46,19 @@ public final class AdminServer implements AutoCloseable {
             PrometheusMeterRegistry registry,
             Supplier<Optional<String>> notReady,
             Page.Source pages) {
+        AtomicReference<Page.Source> shown =
+                new AtomicReference<>(withProbes(registry, notReady, pages));
         WebServer server =
                 WebServer.builder()
                         .host(host)
                         .port(port)
                         .shutdownHook(false)
                         .routing(routes ->
-                                routes.get(
-                                                "/metrics",
-                                                (request, response) ->
-                                                        send(
-                                                                response,
-                                                                Status.OK_200,
-                                                                registry.scrape()))
-                                        .get(
-                                                "/healthz",
-                                                (request, response) ->
-                                                        send(response, Status.OK_200, "ok\n"))
-                                        .get(
-                                                "/readyz",
-                                                (request, response) ->
-                                                        ready(response, notReady.get()))
-                                        .get((request, response) ->
-                                                show(
-                                                        response,
-                                                        pages.get(
-                                                                request.path().path(),
-                                                                request.query().toMap()))))
+                                routes.get((request, response) ->
+                                        show(shown.get(), request, response)))
                         .build()
                         .start();
-        return new AdminServer(server);
+        return new AdminServer(server, shown);
     }
 
     public int port() {
@@ -73,31 +68,39 @@ public final class AdminServer implements AutoCloseable {
     @Override
     public void close() {
         server.stop();
+        shown.set(Page.Source.NONE);
     }
 
-    private static void ready(ServerResponse response, Optional<String> notReady) {
-        if (notReady.isPresent()) {
-            send(response, Status.SERVICE_UNAVAILABLE_503, notReady.get() + "\n");
-        } else {
-            send(response, Status.OK_200, "ok\n");
-        }
+    private static Page.Source withProbes(
+            PrometheusMeterRegistry registry,
+            Supplier<Optional<String>> notReady,
+            Page.Source pages) {
+        return (path, query) ->
+                switch (path) {
+                    case "/metrics" -> Optional.of(text(Status.OK_200, registry.scrape()));
+                    case "/healthz" -> Optional.of(OK);
+                    case "/readyz" -> Optional.of(readiness(notReady.get()));
+                    default -> pages.get(path, query);
+                };
     }
 
-    private static void show(ServerResponse response, Optional<Page> found) {
-        if (found.isEmpty()) {
-            send(response, Status.NOT_FOUND_404, "no such page\n");
-            return;
-        }
-        Page page = found.get();
+    private static Page readiness(Optional<String> notReady) {
+        return notReady.map(why -> text(Status.SERVICE_UNAVAILABLE_503, why + "\n")).orElse(OK);
+    }
+
+    private static void show(Page.Source pages, ServerRequest request, ServerResponse response) {
+        Page page = pages.get(request.path().path(), request.query().toMap()).orElse(NOT_FOUND);
         response.status(Status.create(page.status()))
                 .header(HeaderNames.CONTENT_TYPE, page.contentType());
         page.headers().forEach((name, value) -> response.header(HeaderNames.create(name), value));
         response.send(page.body().array());
     }
 
-    private static void send(ServerResponse response, Status status, String body) {
-        response.status(status)
-                .header(HeaderNames.CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")
-                .send(body);
+    private static Page text(Status status, String body) {
+        return new Page(
+                status.code(),
+                "text/plain; version=0.0.4; charset=utf-8",
+                Bytes.utf8(body),
+                Map.of());
     }
 }
