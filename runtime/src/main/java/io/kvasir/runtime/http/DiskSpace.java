@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,6 +15,9 @@ public final class DiskSpace {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
     private final Path folder;
+
+    /// Kept once it is found, for to find it means to read the table of all mounts.
+    private volatile @Nullable FileStore found;
 
     public DiskSpace(Path folder) {
         this.folder = folder;
@@ -46,7 +50,12 @@ public final class DiskSpace {
 
     private long ask(Question question) {
         try {
-            return question.of(Files.getFileStore(folder));
+            FileStore disk = found;
+            if (disk == null) {
+                disk = Files.getFileStore(folder);
+                found = disk;
+            }
+            return question.of(disk);
         } catch (IOException e) {
             LOG.debug("the disk's space is not known", e);
             return 0;
