@@ -1,5 +1,6 @@
 package io.kvasir.chaos.fault;
 
+import java.util.List;
 import java.util.Optional;
 
 /// One fault as it went.
@@ -13,4 +14,9 @@ public record FaultRecord(
         long injectedNanos,
         long healedNanos,
         String detail,
-        Optional<String> failure) {}
+        Optional<String> failure) {
+    /// Whether a server is its target, or one of several.
+    public boolean names(String server) {
+        return List.of(target.split("[ ,;|]+")).contains(server);
+    }
+}

@@ -16,7 +16,7 @@ final class Service {
     /// What is usual is far less; this is what a machine keeps whose processors are busy.
     private static final long OUTAGE_NANOS_MAX = 45_000_000_000L;
 
-    /// What a node has lost is whole again so much after it is back.
+    /// What a node has lost is whole again once the node has been left alone for so long.
     private static final long COPIED_NANOS_MAX = 60_000_000_000L;
 
     private static final int NO_MAJORITY = 2;
@@ -76,12 +76,30 @@ final class Service {
         return faults.stream()
                 .filter(other ->
                         other.injectedNanos() <= fault.healedNanos()
-                                && fault.injectedNanos() <= end(other))
+                                && fault.injectedNanos() <= end(other, faults))
                 .mapToInt(other -> other.kind().replicasLost())
                 .sum();
     }
 
-    private static long end(FaultRecord fault) {
-        return fault.healedNanos() + (fault.kind().destroys() ? COPIED_NANOS_MAX : 0);
+    /// A node gets no copies while further faults keep it away.
+    private static long end(FaultRecord fault, List<FaultRecord> faults) {
+        if (!fault.kind().destroys()) {
+            return fault.healedNanos();
+        }
+        List<FaultRecord> ofThatNode =
+                faults.stream()
+                        .filter(other -> other.kind().replicasLost() > 0)
+                        .filter(other -> other.names(fault.target()))
+                        .sorted(Comparator.comparingLong(FaultRecord::injectedNanos))
+                        .toList();
+        long back = fault.healedNanos();
+        long whole = back + COPIED_NANOS_MAX;
+        for (FaultRecord other : ofThatNode) {
+            if (other.injectedNanos() < whole && other.healedNanos() > back) {
+                whole += other.healedNanos() - Math.max(back, other.injectedNanos());
+                back = other.healedNanos();
+            }
+        }
+        return whole;
     }
 }

@@ -52,6 +52,29 @@ class ServiceTest {
         assertThat(judged(outage(100, 180), wipe, kill).holds()).isTrue();
     }
 
+    /// Met in an hour of all faults with seed 0x20261225.
+    @Test
+    void aNodeGetsNoCopiesWhileItIsCutOffOrDown() {
+        FaultRecord wipe = fault(FaultKind.WIPE, "node-1", 871, 884);
+        FaultRecord halves = fault(FaultKind.HALVES, "node-1 | node-2, node-3", 890, 908);
+        FaultRecord kill = fault(FaultKind.KILL_FOLLOWER, "node-1", 910, 941);
+        FaultRecord powerCut = fault(FaultKind.POWER_CUT, "node-2", 947, 972);
+        List<Probe> outage = outage(946, 1012);
+
+        assertThat(judged(outage, wipe, halves, kill, powerCut).holds()).isTrue();
+        assertThat(judged(outage, wipe, powerCut).holds()).isFalse();
+    }
+
+    @Test
+    void faultsOfOtherNodesAndLaterOnesGiveNoMoreTimeForCopies() {
+        FaultRecord wipe = fault(FaultKind.WIPE, "node-1", 50, 60);
+        FaultRecord other = fault(FaultKind.PAUSE_FOLLOWER, "node-10", 70, 110);
+        FaultRecord later = fault(FaultKind.PAUSE_FOLLOWER, "node-1", 125, 160);
+        FaultRecord kill = fault(FaultKind.KILL_LEADER, "node-2", 161, 230);
+
+        assertThat(judged(outage(161, 230), wipe, other, later, kill).holds()).isFalse();
+    }
+
     @Test
     void anOutageThatNeverEndsIsFoundWhateverFaultsFollow() {
         List<FaultRecord> faults = new ArrayList<>();
@@ -96,6 +119,10 @@ class ServiceTest {
     }
 
     private static FaultRecord fault(FaultKind kind, int from, int to) {
-        return new FaultRecord(kind, "node-1", from * S, to * S, "", Optional.empty());
+        return fault(kind, "node-1", from, to);
+    }
+
+    private static FaultRecord fault(FaultKind kind, String target, int from, int to) {
+        return new FaultRecord(kind, target, from * S, to * S, "", Optional.empty());
     }
 }
