@@ -1,5 +1,6 @@
 package io.kvasir.bench.compare;
 
+import io.kvasir.bench.compare.Comparison.Schedule;
 import io.kvasir.bench.servers.Site;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.servers.Targets;
@@ -59,6 +60,14 @@ public final class CompareCommand implements Callable<Integer> {
                             + " (default: 1).")
     private int partitions;
 
+    @Option(
+            names = "--at-once",
+            description =
+                    "Load targets that have servers of their own at the same time: changes of the"
+                            + " machine's speed then meet them alike. Only their CPU time can be"
+                            + " compared.")
+    private boolean atOnce;
+
     @Mixin private LoadOptions load = new LoadOptions();
 
     @Mixin private Showing showing = new Showing();
@@ -89,6 +98,7 @@ public final class CompareCommand implements Callable<Integer> {
                                                 plan,
                                                 chosen,
                                                 partitions,
+                                                atOnce ? Schedule.AT_ONCE : Schedule.IN_TURNS,
                                                 load.dice(),
                                                 screen.err()::println)
                                         .run()));

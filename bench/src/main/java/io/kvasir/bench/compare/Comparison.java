@@ -1,5 +1,6 @@
 package io.kvasir.bench.compare;
 
+import io.kvasir.bench.load.WarmUp;
 import io.kvasir.bench.process.Signal;
 import io.kvasir.bench.servers.Answering;
 import io.kvasir.bench.servers.Target;
@@ -9,12 +10,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator.SplittableGenerator;
 import org.slf4j.Logger;
@@ -27,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /// Targets that share their servers are warmed up first, and then measured in short turns: the
 /// machine's own speed may change by a third within a minute, and is to be the same for all. Those
 /// of another cluster are not among them: where all members of a group have stood still it may
-/// elect another leader, whose compilers have not seen the workload.
+/// elect another leader, whose compilers have not seen the workload. Clusters meet the same speed
+/// only where they are loaded at once.
 final class Comparison {
     private static final Logger LOG = LoggerFactory.getLogger(Comparison.class);
     private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(60);
@@ -38,12 +48,22 @@ final class Comparison {
     private final Plan plan;
     private final List<Target> targets;
     private final int partitions;
+    private final Schedule schedule;
     private final Duration turn;
     private final Measuring measuring;
     private final Measuring atFullLoad;
     private final Consumer<String> told;
     private final SequencedMap<String, Result> results = new LinkedHashMap<>();
-    private final Set<String> skipped = new HashSet<>();
+    private final Set<String> skipped = ConcurrentHashMap.newKeySet();
+
+    /// When targets with servers of their own are loaded.
+    enum Schedule {
+        /// One after the other, so that each has the whole machine.
+        IN_TURNS,
+        /// Beside each other: the first target of each cluster, then the second, and so on. Only
+        /// their CPU time for an operation says something then.
+        AT_ONCE
+    }
 
     /// @param partitions for the data of targets that have such
     /// @param told what happens, for a person to read
@@ -51,9 +71,10 @@ final class Comparison {
             Plan plan,
             List<Target> targets,
             int partitions,
+            Schedule schedule,
             SplittableGenerator dice,
             Consumer<String> told) {
-        this(plan, targets, partitions, TURN, dice, told);
+        this(plan, targets, partitions, schedule, TURN, dice, told);
     }
 
     /// @param turn what is measured before the next target of the same servers comes
@@ -61,12 +82,14 @@ final class Comparison {
             Plan plan,
             List<Target> targets,
             int partitions,
+            Schedule schedule,
             Duration turn,
             SplittableGenerator dice,
             Consumer<String> told) {
         this.plan = plan;
         this.targets = targets;
         this.partitions = partitions;
+        this.schedule = schedule;
         this.turn = turn;
         this.measuring = new Measuring(plan, dice, told);
         this.atFullLoad = new Measuring(plan.closed(1), dice.split(), told);
@@ -80,8 +103,8 @@ final class Comparison {
             for (int round = 0; round < plan.rounds(); round++) {
                 for (Workload workload : plan.workloads()) {
                     for (int concurrency : plan.concurrencies()) {
-                        for (List<Target> cluster : clusters()) {
-                            measure(cluster, workload, concurrency);
+                        for (List<Turn> cycle : cycles()) {
+                            measure(cycle, workload, concurrency);
                         }
                     }
                 }
@@ -148,50 +171,88 @@ final class Comparison {
         return clusters.sequencedValues();
     }
 
-    private void measure(List<Target> cluster, Workload workload, int concurrency)
-            throws Exception {
-        takeTurns(
-                cluster, workload, (target, store) -> warmUp(target, store, workload, concurrency));
-        Duration round = plan.measuredEachRound();
-        long turns = cluster.size() == 1 ? 1 : Math.max(1, round.dividedBy(turn));
-        for (int i = 0; i < turns; i++) {
-            takeTurns(
-                    cluster,
-                    workload,
-                    (target, store) ->
-                            keep(
-                                    measuring.of(
-                                            target,
-                                            store,
-                                            workload,
-                                            concurrency,
-                                            round.dividedBy(turns))));
-        }
+    /// Targets that are loaded at one time, while the servers of all others stand still.
+    private record Turn(List<Target> targets) {}
+
+    /// Turns that follow each other closely, again and again.
+    private List<List<Turn>> cycles() {
+        return switch (schedule) {
+            case IN_TURNS -> clusters().stream().map(Comparison::oneByOne).toList();
+            case AT_ONCE -> List.of(sideBySide(clusters()));
+        };
     }
 
-    /// What is done with a target while only its servers run.
-    private interface Turn {
-        void with(Target target, Store store) throws Exception;
+    private static List<Turn> oneByOne(List<Target> cluster) {
+        return cluster.stream().map(target -> new Turn(List.of(target))).toList();
     }
 
-    private void takeTurns(List<Target> cluster, Workload workload, Turn turn) throws Exception {
-        for (Target target : cluster) {
-            letRun(target);
-            Answering.await(target, ANSWER_PATIENCE, target::checkRunning);
-            try (Store store = target.connect()) {
-                String whyNot = store.whyNot(workload);
-                if (whyNot.isEmpty()) {
-                    turn.with(target, store);
-                } else if (skipped.add(target.name() + ' ' + workload.word())) {
-                    told.accept(target.name() + " skips " + workload.word() + ": " + whyNot);
-                }
+    private static List<Turn> sideBySide(Collection<List<Target>> clusters) {
+        SortedMap<Integer, List<Target>> byPlace = new TreeMap<>();
+        for (List<Target> cluster : clusters) {
+            for (int i = 0; i < cluster.size(); i++) {
+                byPlace.computeIfAbsent(i, _ -> new ArrayList<>()).add(cluster.get(i));
             }
         }
+        return byPlace.values().stream().map(Turn::new).toList();
     }
 
-    /// Servers that the one before it needed too go on.
-    private void letRun(Target next) {
-        List<Long> needed = next.pids();
+    private void measure(List<Turn> cycle, Workload workload, int concurrency) throws Exception {
+        takeTurns(cycle, workload, (target, store) -> warmUp(target, store, workload, concurrency));
+        Duration round = plan.measuredEachRound();
+        long turns = cycle.size() == 1 ? 1 : Math.max(1, round.dividedBy(turn));
+        Work<Result> window =
+                (target, store) ->
+                        measuring.of(target, store, workload, concurrency, round.dividedBy(turns));
+        for (int i = 0; i < turns; i++) {
+            takeTurns(cycle, workload, window).forEach(this::keep);
+        }
+    }
+
+    /// What is done with a target in its turn.
+    private interface Work<T> {
+        T with(Target target, Store store) throws Exception;
+    }
+
+    /// @return of the targets that can do the workload, in their order
+    private <T> List<T> takeTurns(List<Turn> cycle, Workload workload, Work<T> work)
+            throws Exception {
+        List<T> done = new ArrayList<>();
+        for (Turn each : cycle) {
+            letRun(each);
+            List<Callable<Optional<T>>> tasks = new ArrayList<>();
+            for (Target target : each.targets()) {
+                Answering.await(target, ANSWER_PATIENCE, target::checkRunning);
+                tasks.add(() -> unlessSkipped(target, workload, work));
+            }
+            try (ExecutorService threads = Executors.newFixedThreadPool(tasks.size())) {
+                for (Future<Optional<T>> task : threads.invokeAll(tasks)) {
+                    task.get().ifPresent(done::add);
+                }
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof Exception cause ? cause : e;
+            }
+        }
+        return done;
+    }
+
+    private <T> Optional<T> unlessSkipped(Target target, Workload workload, Work<T> work)
+            throws Exception {
+        try (Store store = target.connect()) {
+            String whyNot = store.whyNot(workload);
+            if (whyNot.isEmpty()) {
+                return Optional.of(work.with(target, store));
+            }
+            if (skipped.add(target.name() + ' ' + workload.word())) {
+                told.accept(target.name() + " skips " + workload.word() + ": " + whyNot);
+            }
+            return Optional.empty();
+        }
+    }
+
+    /// Servers that the turn before it needed too go on.
+    private void letRun(Turn next) {
+        List<Long> needed =
+                next.targets().stream().flatMap(target -> target.pids().stream()).toList();
         Signal.STOP.send(
                 targets.stream()
                         .flatMap(target -> target.started().stream())
@@ -201,13 +262,13 @@ final class Comparison {
         Signal.CONTINUE.send(needed);
     }
 
-    private void warmUp(Target target, Store store, Workload workload, int concurrency)
+    private WarmUp.Result warmUp(Target target, Store store, Workload workload, int concurrency)
             throws Exception {
         if (plan.rate() > 0) {
             // At a steady rate compilers would be at work for many minutes.
             atFullLoad.warmUp(target, store, workload, concurrency);
         }
-        measuring.warmUp(target, store, workload, concurrency);
+        return measuring.warmUp(target, store, workload, concurrency);
     }
 
     private void keep(Result result) {

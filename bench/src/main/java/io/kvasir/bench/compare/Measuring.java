@@ -12,14 +12,14 @@ import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Operations;
 import io.kvasir.bench.workload.Workload;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator.SplittableGenerator;
 
 /// One result: a warm-up, once for each target, workload and number of callers, and a window that
-/// counts.
+/// counts. Different targets may be measured at the same time.
 final class Measuring {
     private static final Duration WARM_UP_WINDOW = Duration.ofSeconds(1);
 
@@ -32,7 +32,7 @@ final class Measuring {
     private final Plan plan;
     private final SplittableGenerator dice;
     private final Consumer<String> told;
-    private final Map<Kind, WarmUp.Result> warmUps = new HashMap<>();
+    private final Map<Kind, WarmUp.Result> warmUps = new ConcurrentHashMap<>();
 
     private record Kind(String target, Workload workload, int concurrency) {}
 
@@ -89,7 +89,7 @@ final class Measuring {
         return warmUp.compareTo(usual) < 0 ? warmUp : usual;
     }
 
-    private Load start(Store store, Workload workload, int concurrency) {
+    private synchronized Load start(Store store, Workload workload, int concurrency) {
         Operations operations =
                 new Operations(workload, plan.data(), plan.freshness(), dice.split());
         Call call = own -> store.perform(operations.next(own));

@@ -1,5 +1,6 @@
 package io.kvasir.bench.compare;
 
+import io.kvasir.bench.compare.Comparison.Schedule;
 import io.kvasir.bench.servers.RunningTarget;
 import io.kvasir.cli.terminal.Screen;
 import java.util.List;
@@ -52,7 +53,13 @@ public final class RunCommand implements Callable<Integer> {
         showing.show(
                 screen,
                 load.json(),
-                new Comparison(load.plan(), List.of(target), 1, load.dice(), screen.err()::println)
+                new Comparison(
+                                load.plan(),
+                                List.of(target),
+                                1,
+                                Schedule.IN_TURNS,
+                                load.dice(),
+                                screen.err()::println)
                         .run());
         return 0;
     }

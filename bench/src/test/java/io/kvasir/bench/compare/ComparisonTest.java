@@ -3,6 +3,7 @@ package io.kvasir.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvasir.bench.compare.Comparison.Schedule;
 import io.kvasir.bench.process.ChildProcess;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.store.Store;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator.SplittableGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -105,7 +108,41 @@ class ComparisonTest {
         }
     }
 
-    private static final class Answers implements Store {
+    /// One whose transactions end only once another target has been given some too.
+    private record Paired(String name, Server server, Set<String> pair) implements Target {
+        @Override
+        public void start() {
+            server.start();
+        }
+
+        @Override
+        public List<Long> pids() {
+            return server.pids();
+        }
+
+        @Override
+        public Store connect() {
+            return new Answers() {
+                @Override
+                public void perform(Operation operation) {
+                    if (operation instanceof Operation.PutAll) {
+                        pair.add(name);
+                        await().pollInSameThread()
+                                .pollDelay(Duration.ZERO)
+                                .until(() -> pair.size() == 2);
+                    }
+                    super.perform(operation);
+                }
+            };
+        }
+
+        @Override
+        public void stop() {
+            server.stop();
+        }
+    }
+
+    private static class Answers implements Store {
         @Override
         public String whyNot(Workload workload) {
             return "";
@@ -139,7 +176,7 @@ class ComparisonTest {
                         new Door("alone", own, servers));
         List<String> told = Collections.synchronizedList(new ArrayList<>());
 
-        List<Result> results = compare(targets, TURN.multipliedBy(2), 1, told);
+        List<Result> results = compare(targets, Schedule.IN_TURNS, 1, told);
 
         assertThat(measured(told))
                 .containsExactly(
@@ -167,20 +204,47 @@ class ComparisonTest {
         assertThat(servers).allSatisfy(server -> assertThat(server.pids()).isEmpty());
     }
 
+    @Test
+    void atOnceEachTargetIsLoadedBesideOneOfTheOtherCluster() throws Exception {
+        Server old = new Server("old");
+        Server present = new Server("new");
+        Set<String> direct = ConcurrentHashMap.newKeySet();
+        Set<String> routed = ConcurrentHashMap.newKeySet();
+        List<Target> targets =
+                List.of(
+                        new Paired("direct", present, direct),
+                        new Paired("routed", present, routed),
+                        new Paired("direct@old", old, direct),
+                        new Paired("routed@old", old, routed));
+
+        List<Result> results =
+                compare(
+                        targets,
+                        Schedule.AT_ONCE,
+                        1,
+                        Collections.synchronizedList(new ArrayList<>()));
+
+        assertThat(results)
+                .filteredOn(each -> each.workload() == Workload.TRANSACT_4)
+                .allSatisfy(each -> assertThat(each.total().errors()).isZero())
+                .extracting(each -> each.target() + " " + each.rounds().size())
+                .containsExactly("direct 2", "direct@old 2", "routed 2", "routed@old 2");
+    }
+
     /// Servers become faster for minutes: a workload that was measured first would look dear.
     @Test
     void eachRoundGoesOverAllWorkloads() throws Exception {
         Server server = new Server("server");
         List<String> told = Collections.synchronizedList(new ArrayList<>());
 
-        compare(List.of(new Door("one", server, servers)), TURN.multipliedBy(2), 2, told);
+        compare(List.of(new Door("one", server, servers)), Schedule.IN_TURNS, 2, told);
 
         assertThat(measured(told))
                 .containsExactly("one write", "one transact-4", "one write", "one transact-4");
     }
 
     private static List<Result> compare(
-            List<Target> targets, Duration measured, int rounds, List<String> told)
+            List<Target> targets, Schedule schedule, int rounds, List<String> told)
             throws Exception {
         Plan plan =
                 new Plan(
@@ -189,13 +253,14 @@ class ComparisonTest {
                         0,
                         new Dataset(10, 10, 0, 0),
                         Freshness.EVENTUAL,
-                        measured,
+                        TURN.multipliedBy(2),
                         rounds,
                         0);
         return new Comparison(
                         plan,
                         targets,
                         1,
+                        schedule,
                         TURN,
                         RandomGeneratorFactory.<SplittableGenerator>of("L64X128MixRandom")
                                 .create(7),
