@@ -95,6 +95,7 @@ public final class StorageNode implements AutoCloseable {
     private final DiskSpace disk;
     private final Replicas replicas;
     private final IndexFeeder indexes;
+    private final RestingLoop indexSweeps;
     private final Assignments assignments;
     private final ClusterClock clusterClock;
     private final ClusterMembership membership;
@@ -192,6 +193,8 @@ public final class StorageNode implements AutoCloseable {
             NodeMetrics.bind(registry, replicas);
             indexes = indexFeeder(config);
             NodeMetrics.bind(registry, indexes, clusterClock::millis);
+            indexSweeps =
+                    new RestingLoop(loop("index-"), INDEX_SWEEPS, () -> guarded(indexes::sweep));
             mergeSteps = hooks.mergeSteps();
             moveSteps = hooks.moveSteps();
             orders = orders(new Reconciler(self, hooks.forgotten()));
@@ -384,7 +387,6 @@ public final class StorageNode implements AutoCloseable {
         every(samples, LOAD_SAMPLES, () -> replicas.sampleLoad(System.nanoTime()));
         every(samples, EXPIRY_SWEEPS, replicas::sweepExpired);
         every(loop("count-"), COUNT_SWEEPS, replicas::sweepCounts);
-        every(loop("index-"), INDEX_SWEEPS, indexes::sweep);
     }
 
     private void startHeartbeats() {
@@ -449,6 +451,7 @@ public final class StorageNode implements AutoCloseable {
             reported.countDown();
         }
         orders.round(System.nanoTime());
+        indexSweeps.runIf(indexes.hasIndexes());
     }
 
     /// @return whether it was answered

@@ -103,6 +103,14 @@ public final class IndexFeeder implements IndexFences {
         measureLog();
     }
 
+    /// Whether a sweep can find anything to do, now or once this node leads what it holds.
+    public boolean hasIndexes() {
+        return !feeds().isEmpty()
+                || replicas.all().stream()
+                        .flatMap(replica -> replica.state().tables().rules().values().stream())
+                        .anyMatch(rules -> !rules.globalIndexes().isEmpty());
+    }
+
     private synchronized List<IndexFeed> feeds() {
         return places.values().stream().map(place -> place.feed).toList();
     }
