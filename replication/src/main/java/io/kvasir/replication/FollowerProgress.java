@@ -4,4 +4,6 @@ package io.kvasir.replication;
 ///
 /// @param matchIndex up to which its log is known to match
 /// @param silentNanos since it answered last; before it ever did, since the leader began to send
-public record FollowerProgress(long matchIndex, long silentNanos) {}
+/// @param joining the change that makes it a member is not committed to its end. Until then the
+///   group may need a majority of its former members, however much this one has
+public record FollowerProgress(long matchIndex, long silentNanos, boolean joining) {}

@@ -289,11 +289,13 @@ public final class Reconciler {
         return true;
     }
 
-    /// Whether a follower answers, and its log is known to be within reach of the commit index. To
-    /// hand leadership to one that is gone would stop all writes until that is given up.
+    /// Whether a follower has joined, answers, and its log is known to be within reach of the
+    /// commit index. To hand leadership to one that is gone would stop all writes until that is
+    /// given up.
     public static boolean isCaughtUp(ReplicaId replica, ReplicaStatus status) {
         FollowerProgress follower = status.followers().get(replica);
         return follower != null
+                && !follower.joining()
                 && follower.silentNanos() <= FOLLOWER_SILENT_NANOS_MAX
                 && follower.matchIndex() + CAUGHT_UP_ENTRIES >= status.commitIndex();
     }

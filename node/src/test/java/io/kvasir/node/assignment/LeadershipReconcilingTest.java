@@ -34,15 +34,24 @@ class LeadershipReconcilingTest {
 
     @Test
     void leadershipGoesToThePreferredNodeOnceItFollows() {
-        assertThat(plan(new FollowerProgress(COMMIT, 0)))
+        assertThat(plan(member(COMMIT, 0)))
                 .containsExactly(new Action.TransferLeadership(PARTITION, PREFERRED));
-        assertThat(plan(new FollowerProgress(10, 0))).as("far behind").isEmpty();
+        assertThat(plan(member(10, 0))).as("far behind").isEmpty();
     }
 
     @Test
     void leadershipIsNotHandedToANodeThatIsSilent() {
         long silent = Reconciler.FOLLOWER_SILENT_NANOS_MAX + 1;
-        assertThat(plan(new FollowerProgress(COMMIT, silent))).isEmpty();
+        assertThat(plan(member(COMMIT, silent))).isEmpty();
+    }
+
+    @Test
+    void whoIsStillJoiningHasNotCaughtUp() {
+        assertThat(plan(new FollowerProgress(COMMIT, 0, /* joining= */ true))).isEmpty();
+    }
+
+    private static FollowerProgress member(long matchIndex, long silentNanos) {
+        return new FollowerProgress(matchIndex, silentNanos, /* joining= */ false);
     }
 
     /// It has reported as the leader, so it is shown a partition that it is not to hold; by now
@@ -119,7 +128,7 @@ class LeadershipReconcilingTest {
     private static List<Action> plan(FollowerProgress preferred) {
         SequencedMap<ReplicaId, FollowerProgress> followers = new LinkedHashMap<>();
         followers.put(PREFERRED, preferred);
-        followers.put(OTHER, new FollowerProgress(COMMIT, 0));
+        followers.put(OTHER, member(COMMIT, 0));
         SequencedMap<PartitionId, Desired> desired = new LinkedHashMap<>();
         desired.put(
                 PARTITION,

@@ -35,8 +35,8 @@ final class ThreeMembers {
 
     static ReplicaStatus leading(long commit, long match, long silentNanos) {
         SequencedMap<ReplicaId, FollowerProgress> followers = new LinkedHashMap<>();
-        followers.put(B, new FollowerProgress(match, silentNanos));
-        followers.put(C, new FollowerProgress(match, silentNanos));
+        followers.put(B, new FollowerProgress(match, silentNanos, /* joining= */ false));
+        followers.put(C, new FollowerProgress(match, silentNanos, /* joining= */ false));
         return new ReplicaStatus(
                 new Leadership(1, Optional.of(A), true),
                 Role.LEADER,

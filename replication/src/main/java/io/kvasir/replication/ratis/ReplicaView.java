@@ -3,6 +3,7 @@ package io.kvasir.replication.ratis;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.FollowerProgress;
 import io.kvasir.replication.Leadership;
+import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,27 +75,36 @@ final class ReplicaView {
         RaftConfiguration configuration = replica.getRaftConf();
         ReplicaStatus.Role role = role(replica, configuration);
         long committed = Math.max(0, replica.getRaftLog().getLastCommittedIndex());
+        SettledMembers.Members known =
+                members.of(
+                        configuration.getCurrentPeers(),
+                        configuration.getPreviousPeers(),
+                        configuration.getLogEntryIndex() <= committed);
         return new ReplicaStatus(
                 leadership(replica),
                 role,
                 committed,
                 appliedIndex,
-                members.of(
-                        configuration.getAllPeers(), configuration.getLogEntryIndex(), committed),
-                role == ReplicaStatus.Role.LEADER ? progress() : new LinkedHashMap<>(),
+                known.all(),
+                role == ReplicaStatus.Role.LEADER
+                        ? progress(known.joined())
+                        : new LinkedHashMap<>(),
                 contactAge(replica, role));
     }
 
-    private SequencedMap<ReplicaId, FollowerProgress> progress() {
+    private SequencedMap<ReplicaId, FollowerProgress> progress(List<Member> joined) {
         SequencedMap<ReplicaId, FollowerProgress> progress = new LinkedHashMap<>();
         long now = System.nanoTime();
-        followers
-                .live()
-                .forEach((peer, tap) ->
-                        progress.put(
-                                RatisNames.replica(peer),
-                                new FollowerProgress(
-                                        Math.max(0, tap.matchIndex()), now - tap.contactNanos())));
+        for (var follower : followers.live().entrySet()) {
+            ReplicaId id = RatisNames.replica(follower.getKey());
+            FollowerTap tap = follower.getValue();
+            progress.put(
+                    id,
+                    new FollowerProgress(
+                            Math.max(0, tap.matchIndex()),
+                            now - tap.contactNanos(),
+                            joined.stream().map(Member::replica).noneMatch(id::equals)));
+        }
         return progress;
     }
 

@@ -9,18 +9,33 @@ import org.apache.ratis.protocol.RaftPeer;
 
 /// The members that a replica speaks of. A configuration counts in Raft from when it is in the log,
 /// but until it is committed it can be lost with that log, and the one before it be in force again:
-/// whoever is a member under either must not take itself for one that has left.
+/// whoever is a member under either must not take itself for one that has left, and nobody may
+/// count on one that is not a member under both.
 final class SettledMembers {
-    private Collection<RaftPeer> settled = List.of();
+    /// @param all members under any configuration that may be in force
+    /// @param joined those whose joining is committed to its end
+    record Members(List<Member> all, List<Member> joined) {}
 
-    /// @param latest all peers of the last configuration in the log, which stands at `index`
-    synchronized List<Member> of(Collection<RaftPeer> latest, long index, long committed) {
-        if (index <= committed) {
-            settled = latest;
-            return RatisNames.members(latest);
+    private Collection<RaftPeer> settled = List.of();
+    private Collection<RaftPeer> joined = List.of();
+
+    /// Of the last configuration in the log.
+    ///
+    /// @param former of a joint configuration the peers before the change; else empty
+    synchronized Members of(
+            Collection<RaftPeer> peers, Collection<RaftPeer> former, boolean committed) {
+        Set<RaftPeer> all = new LinkedHashSet<>(peers);
+        all.addAll(former);
+        if (committed) {
+            settled = all;
+        } else {
+            all.addAll(settled);
         }
-        Set<RaftPeer> either = new LinkedHashSet<>(latest);
-        either.addAll(settled);
-        return RatisNames.members(either);
+        if (!former.isEmpty()) {
+            joined = former;
+        } else if (committed) {
+            joined = peers;
+        }
+        return new Members(RatisNames.members(all), RatisNames.members(joined));
     }
 }

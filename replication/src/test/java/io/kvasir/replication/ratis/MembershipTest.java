@@ -5,6 +5,7 @@ import static io.kvasir.replication.ratis.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Member;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -155,11 +157,7 @@ final class MembershipTest {
             fourth.create(List.of());
             long term = leader.log.leadership().term();
             cluster.lose(append ->
-                    append.getLeaderTerm() == term
-                            && makesMember(append)
-                            && RatisNames.peer(fourth.id)
-                                    .toByteString()
-                                    .equals(append.getServerRequest().getReplyId()));
+                    append.getLeaderTerm() == term && makesMember(append) && isFor(fourth, append));
             CompletableFuture<MembershipResult> adding =
                     leader.log.changeMembers(cluster.members());
             await().atMost(TestCluster.LONG)
@@ -172,12 +170,53 @@ final class MembershipTest {
         }
     }
 
+    /// Under the joint configuration the third has all of the log and calls itself a follower, yet
+    /// the loss of either of the two would leave no majority of these.
+    @Test
+    void aThirdMemberIsJoiningUntilTheGroupCanLoseItsLeader() {
+        try (TestCluster cluster = TestCluster.of(2, root, TestCluster::patient)) {
+            cluster.write("one");
+            TestCluster.Node leader = cluster.leader();
+            TestCluster.Node second = cluster.except(leader).getFirst();
+            TestCluster.Node third = cluster.add("n3", "a");
+            third.create(List.of());
+            cluster.lose(append -> isJoint(append) && isFor(second, append));
+            var _ = leader.log.changeMembers(cluster.members());
+            await().atMost(TestCluster.LONG).until(() -> isChanging(cluster, third));
+
+            assertThat(third.log.status().role()).isEqualTo(ReplicaStatus.Role.FOLLOWER);
+            assertThat(leader.log.status().members()).contains(third.member());
+            assertThat(joining(leader)).containsExactly(third.id);
+
+            cluster.lose(_ -> false);
+            await().atMost(TestCluster.LONG).until(() -> joining(cluster.leader()).isEmpty());
+            cluster.leader().stop();
+            cluster.write("two");
+        }
+    }
+
+    private static List<ReplicaId> joining(TestCluster.Node leader) {
+        return leader.log.status().followers().entrySet().stream()
+                .filter(follower -> follower.getValue().joining())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static boolean isFor(TestCluster.Node node, AppendEntriesRequestProto append) {
+        return RatisNames.peer(node.id)
+                .toByteString()
+                .equals(append.getServerRequest().getReplyId());
+    }
+
+    private static boolean isJoint(AppendEntriesRequestProto append) {
+        return append.getEntriesList().stream()
+                .anyMatch(entry -> entry.getConfigurationEntry().getOldPeersCount() > 0);
+    }
+
     /// Ratis may send the entry with the new members a moment before it notes that one has caught
     /// up. If that arrived, the change would be over.
     private static boolean makesMember(AppendEntriesRequestProto append) {
-        return !append.getInitializing()
-                || append.getEntriesList().stream()
-                        .anyMatch(entry -> entry.getConfigurationEntry().getOldPeersCount() > 0);
+        return !append.getInitializing() || isJoint(append);
     }
 
     private static boolean isChanging(TestCluster cluster, TestCluster.Node node)

@@ -7,7 +7,6 @@ import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.Member;
 import java.util.List;
-import org.apache.ratis.protocol.RaftPeer;
 import org.junit.jupiter.api.Test;
 
 class SettledMembersTest {
@@ -21,8 +20,23 @@ class SettledMembersTest {
     }
 
     private List<Member> of(List<Member> latest, long index, long committed) {
-        List<RaftPeer> peers = RatisNames.peers(latest);
-        return members.of(peers, index, committed);
+        return of(latest, List.of(), index <= committed).all();
+    }
+
+    private SettledMembers.Members of(List<Member> peers, List<Member> former, boolean committed) {
+        return members.of(RatisNames.peers(peers), RatisNames.peers(former), committed);
+    }
+
+    @Test
+    void whoJoinsHasJoinedOnceTheConfigurationAfterTheJointOneIsCommitted() {
+        List<Member> two = AFTER;
+        List<Member> three = BEFORE;
+        SettledMembers.Members joining = new SettledMembers.Members(three, two);
+
+        assertThat(of(three, two, /* committed= */ false)).isEqualTo(joining);
+        assertThat(of(three, two, /* committed= */ true)).isEqualTo(joining);
+        assertThat(of(three, List.of(), /* committed= */ false)).isEqualTo(joining);
+        assertThat(of(three, List.of(), /* committed= */ true).joined()).isEqualTo(three);
     }
 
     @Test

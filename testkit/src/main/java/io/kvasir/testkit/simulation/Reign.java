@@ -34,6 +34,10 @@ final class Reign {
     private final TreeMap<Long, CompletableFuture<AppendResult>> waiting = new TreeMap<>();
     private final List<Fence> fences = new ArrayList<>();
     private @Nullable CompletableFuture<MembershipResult> membership;
+
+    /// The members before the change that `membership` waits for.
+    private List<Member> changedFrom = List.of();
+
     private long firstIndex;
     private long round;
     private boolean broadcasting;
@@ -182,6 +186,7 @@ final class Reign {
             complete(result, new MembershipResult.NotDone(absent.get() + " does not run"));
         } else {
             membership = result;
+            changedFrom = now.members();
             append(new LogEntry.Reconfiguration(term, new Configuration(members, now.members())));
         }
     }
@@ -324,8 +329,18 @@ final class Reign {
                 progress.put(
                         id,
                         new FollowerProgress(
-                                follower.match, simulation.nanoTime() - follower.answeredNanos)));
+                                follower.match,
+                                simulation.nanoTime() - follower.answeredNanos,
+                                isJoining(id))));
         return progress;
+    }
+
+    private boolean isJoining(ReplicaId follower) {
+        Configuration now = replica.configuration();
+        if (now.isChanging()) {
+            return !Configuration.of(now.outgoing()).has(follower);
+        }
+        return membership != null && !Configuration.of(changedFrom).has(follower);
     }
 
     private <T> void complete(CompletableFuture<T> future, T value) {
