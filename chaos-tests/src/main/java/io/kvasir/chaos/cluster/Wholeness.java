@@ -52,12 +52,7 @@ public final class Wholeness {
             if (!disks.contains(replica)) {
                 return Optional.of(name + " has replica " + replica + ", whose disk is gone");
             }
-            if (partition.getReplicasList().stream()
-                    .noneMatch(status ->
-                            serves(
-                                    status,
-                                    replica,
-                                    partition.getAppliedIndex() - entriesBehindMax))) {
+            if (!serves(partition, replica, entriesBehindMax)) {
                 return Optional.of(name + ": replica " + replica + " has not caught up");
             }
         }
@@ -78,13 +73,19 @@ public final class Wholeness {
 
     private static long soundBesides(
             String node, PartitionStatus partition, long entriesBehindMax) {
-        long least = partition.getAppliedIndex() - entriesBehindMax;
         return partition.getPartition().getReplicasList().stream()
                 .filter(replica -> !replica.startsWith(node + "."))
-                .filter(replica ->
-                        partition.getReplicasList().stream()
-                                .anyMatch(status -> serves(status, replica, least)))
+                .filter(replica -> serves(partition, replica, entriesBehindMax))
                 .count();
+    }
+
+    /// By its leader's word and its own: one that is still joining calls itself a follower.
+    private static boolean serves(
+            PartitionStatus partition, String replica, long entriesBehindMax) {
+        long least = partition.getAppliedIndex() - entriesBehindMax;
+        return !partition.getLaggingList().contains(replica)
+                && partition.getReplicasList().stream()
+                        .anyMatch(status -> serves(status, replica, least));
     }
 
     private static boolean serves(ReplicaStatus status, String replica, long least) {

@@ -35,6 +35,27 @@ class WholenessTest {
                 .isFalse();
     }
 
+    @Test
+    void aReplicaThatItsLeaderDoesNotCountOnIsLackingWhateverItSays() {
+        List<String> held = List.of("n1.a", "n2.b", "n3.c");
+        DescribeClusterResponse.Builder cluster = cluster(held, held).toBuilder();
+        for (String replica : held) {
+            cluster.addNodesBuilder()
+                    .setAlive(true)
+                    .getNodeBuilder()
+                    .setId(replica.substring(0, 2))
+                    .setStorageId(replica.substring(3));
+        }
+        cluster.getPartitionsBuilder(0).getPartitionBuilder().setId(4).setLeader("n2");
+        assertThat(Wholeness.lacks(cluster.build(), 10)).isEmpty();
+
+        cluster.getPartitionsBuilder(0).addLagging("n1.a");
+
+        assertThat(Wholeness.lacks(cluster.build(), 10))
+                .contains("partition 4: replica n1.a has not caught up");
+        assertThat(Wholeness.bearsLossOf("n2", cluster.build(), 10)).isFalse();
+    }
+
     /// Found by an hour of faults: the harness emptied the disk of one of two replicas that were
     /// left, and nobody could lead any more.
     @Test

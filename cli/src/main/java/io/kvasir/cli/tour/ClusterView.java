@@ -111,9 +111,10 @@ final class ClusterView {
     }
 
     private static boolean isCaughtUp(PartitionStatus partition, String replica) {
-        return partition.getReplicasList().stream()
-                .filter(status -> status.getReplica().equals(replica))
-                .anyMatch(status -> isCaughtUp(partition, status));
+        return !partition.getLaggingList().contains(replica)
+                && partition.getReplicasList().stream()
+                        .filter(status -> status.getReplica().equals(replica))
+                        .anyMatch(status -> isCaughtUp(partition, status));
     }
 
     private static boolean isCaughtUp(PartitionStatus partition, ReplicaStatus status) {

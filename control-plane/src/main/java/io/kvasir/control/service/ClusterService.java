@@ -230,6 +230,9 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
             Optional<ReplicaReport> report =
                     snapshot.observed().replica(replica.node(), entry.id());
             report.ifPresent(seen -> wire.addReplicas(replicaStatus(replica, seen)));
+            if (group.filter(known -> known.isFollowedBy(replica)).isEmpty()) {
+                wire.addLagging(replica.toString());
+            }
             boolean leads = group.isPresent() && group.get().leader().equals(replica.node());
             if (leads && report.isPresent()) {
                 wire.setAppliedIndex(report.get().appliedIndex())

@@ -142,6 +142,31 @@ class ControlPlaneTest {
     }
 
     @Test
+    void aReplicaIsLaggingByItsLeadersWordThoughItHasCalledItselfAFollower() throws Exception {
+        ControlPlane control = start(ControlPlaneConfig.single(folder, 3, 3));
+        List<String> address = List.of(control.grpcAddress());
+        List<FakeNode> nodes =
+                Stream.of("n1", "n2", "n3").map(id -> node(address, id, "s1")).toList();
+        await().atMost(WAIT)
+                .untilAsserted(() ->
+                        assertThat(describe(address).getPartitionsList())
+                                .isNotEmpty()
+                                .allSatisfy(partition -> {
+                                    assertThat(partition.getReplicasList()).hasSize(3);
+                                    assertThat(partition.getLaggingList()).isEmpty();
+                                }));
+        int follower =
+                describe(address).getPartitions(0).getPartition().getLeader().equals("n1") ? 2 : 1;
+
+        nodes.get(follower - 1).close();
+
+        await().atMost(WAIT)
+                .untilAsserted(() ->
+                        assertThat(describe(address).getPartitions(0).getLaggingList())
+                                .containsExactly("n" + follower + ".s1"));
+    }
+
+    @Test
     void aDeletedTableIsGoneAtOnceAndItsNameIsFreeOnceEveryNodeHasDroppedIt() throws Exception {
         ControlPlane control = start(ControlPlaneConfig.single(folder, 1, 1));
         List<String> address = List.of(control.grpcAddress());

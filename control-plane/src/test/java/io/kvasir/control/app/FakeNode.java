@@ -94,7 +94,8 @@ final class FakeNode implements AutoCloseable {
                             .addAllDroppedKeyspaces(assignment.getDropKeyspacesList());
             if (leads) {
                 replica.addAllMembers(members(assignment))
-                        .addAllCaughtUp(members(assignment))
+                        .addAllCaughtUp(
+                                members(assignment).stream().filter(running::contains).toList())
                         .setStoredBytes(assignment.getPartition().getId() << 20)
                         .setReadUnits(assignment.getPartition().getId() * UNITS)
                         .setWriteUnits(assignment.getPartition().getId() * UNITS / 2)
