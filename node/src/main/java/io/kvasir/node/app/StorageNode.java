@@ -42,6 +42,7 @@ import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.limit.MemoryLimit;
 import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.rpc.RpcServer;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -184,6 +185,8 @@ public final class StorageNode implements AutoCloseable {
             assignments = new Assignments(folder);
             clusterClock = clusterClock(config, assignments);
             membership = new ClusterMembership(folder);
+            // They outlast logs and proposers, which hand them the writes that a stop ends.
+            NetworkThreads network = parts.add(NetworkThreads.start());
             ExecutorService proposers = pool("proposer-", PROPOSER_THREADS);
             RatisReplicationServer raft = parts.add(raft(folder));
             raftPort = raft.port();
@@ -199,7 +202,7 @@ public final class StorageNode implements AutoCloseable {
             moveSteps = hooks.moveSteps();
             orders = orders(new Reconciler(self, hooks.forgotten()));
             replicas.openStored();
-            rpc = parts.add(rpc(folder));
+            rpc = parts.add(rpc(folder, network));
             folder.remember(STORAGE_PORT, rpc.port());
             admin = parts.add(admin());
             controlPlane =
@@ -318,9 +321,8 @@ public final class StorageNode implements AutoCloseable {
         return assignments.node(node).map(Node::storageAddress);
     }
 
-    private RpcServer rpc(DataFolder folder) {
+    private RpcServer rpc(DataFolder folder, NetworkThreads network) {
         DiskReads reads = parts.add(new DiskReads(READ_THREADS));
-        NetworkThreads network = parts.add(NetworkThreads.start());
         TransferService transfers =
                 parts.add(
                         new TransferService(
@@ -518,6 +520,10 @@ public final class StorageNode implements AutoCloseable {
     /// What it holds and how it is doing; for tests and the console.
     public Replicas replicas() {
         return replicas;
+    }
+
+    MeterRegistry meters() {
+        return registry;
     }
 
     /// Gives away what it leads, for it is about to be closed while others go on: they need no

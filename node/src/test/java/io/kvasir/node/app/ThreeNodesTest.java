@@ -34,13 +34,17 @@ import io.kvasir.proto.internal.v1.Put;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
+import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.Update;
 import io.kvasir.proto.internal.v1.WriteManyRequest;
 import io.kvasir.proto.internal.v1.WriteOperation;
+import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.proto.v1.ReturnValues;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -55,6 +59,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -129,6 +134,34 @@ class ThreeNodesTest {
                                 .getItems(0)
                                 .getFound())
                 .containsExactly(true, false, true);
+    }
+
+    @Test
+    void aNodeThatStopsEndsTheWritesUnderWayAsItEndsAnyOther() {
+        nodes.close();
+        nodes = new TestNodes(folder.resolve("patient"), Duration.ofSeconds(5));
+        ALL.forEach(nodes::start);
+        nodes.bootstrap(PARTITION, "n1", "n2", "n3");
+        String leader = nodes.leader(PARTITION);
+        MeterRegistry meters = nodes.node(leader).meters();
+        nodes.stop(ALL.stream().filter(name -> !name.equals(leader)).collect(Collectors.toSet()));
+        var write =
+                StorageGrpc.newFutureStub(nodes.stub(leader).getChannel())
+                        .write(
+                                WriteRequest.newBuilder()
+                                        .setPartition(TestNodes.reference(PARTITION, 1))
+                                        .addOperations(put("k", "1"))
+                                        .build());
+        // It comes behind the write, by the same connection.
+        nodes.read(leader, PARTITION, keys(Consistency.EVENTUAL, "k"));
+        write.cancel(true);
+
+        nodes.stop(leader);
+
+        assertThat(meters.find("kvasir.storage.requests").tag("operation", "write").timers())
+                .as("one that fails with a fault of the node is logged, and not counted")
+                .extracting(Timer::count)
+                .containsExactly(1L);
     }
 
     @Test
