@@ -177,11 +177,7 @@ public final class StorageNode implements AutoCloseable {
             registry = Metrics.registry("node", config.id().value());
             disk = new DiskSpace(config.data());
             disk.bind(registry);
-            RocksNodeStore rocks =
-                    parts.add(RocksNodeStore.open(folder.store(), memory(config, hooks)));
-            RocksMetrics.bind(registry, rocks);
-            ItemCache items = new ItemCache(config.memory().itemCacheBytes());
-            NodeMetrics.bind(registry, items);
+            NodeStore store = store(folder, hooks);
             assignments = new Assignments(folder);
             clusterClock = clusterClock(config, assignments);
             membership = new ClusterMembership(folder);
@@ -192,7 +188,7 @@ public final class StorageNode implements AutoCloseable {
             raftPort = raft.port();
             folder.remember(DataFolder.RAFT_PORT, raftPort);
             ExecutorService splits = pool("split-", 1);
-            replicas = replicas(new CachedNodeStore(rocks, items), raft, proposers, splits, hooks);
+            replicas = replicas(store, raft, proposers, splits, hooks);
             NodeMetrics.bind(registry, replicas);
             indexes = indexFeeder(config);
             NodeMetrics.bind(registry, indexes, clusterClock::millis);
@@ -226,6 +222,15 @@ public final class StorageNode implements AutoCloseable {
                     ? failure
                     : new UncheckedIOException((IOException) e);
         }
+    }
+
+    private NodeStore store(DataFolder folder, Hooks hooks) {
+        RocksNodeStore rocks =
+                parts.add(RocksNodeStore.open(folder.store(), memory(config, hooks)));
+        RocksMetrics.bind(registry, rocks);
+        ItemCache items = new ItemCache(config.memory().itemCacheBytes());
+        NodeMetrics.bind(registry, items);
+        return new CachedNodeStore(rocks, items);
     }
 
     private AdminServer admin() throws IOException {
