@@ -48,6 +48,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final HeartbeatService heartbeats;
     private final AppendService appends;
     private final TermService terms;
+    private final VoteService votes;
 
     /// @param isOpening of a group here: it cannot be called yet. Ratis would take the call, and
     ///   fail to open the group for it
@@ -74,6 +75,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
                         config.electionTimeoutMin().toMillis() / 2);
         this.appends = new AppendService(this::isTakenAtOnce, gate, server);
         this.terms = new TermService(this::isAdmitted, server);
+        this.votes = new VoteService(server);
     }
 
     @Override
@@ -134,7 +136,8 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
             return new ServerCall.Listener<>() {};
         }
         ServerCall<Q, A> once = new ClosedOnce<>(call);
-        Checked<Q, A> checked = new Checked<>(once, next.startCall(once, headers));
+        Checked<Q, A> checked =
+                new Checked<>(once, votes.handler(call, next).startCall(once, headers));
         return isBegunHere(call) ? new Entries<>(checked) : checked;
     }
 

@@ -20,8 +20,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MembershipTest {
     @TempDir Path root;
@@ -146,8 +149,9 @@ final class MembershipTest {
 
     /// The new one counts from when it is in the logs of others, and one of the old is gone for
     /// good: without its vote there would be no leader any more.
-    @Test
-    void aNewMemberVotesThoughItsLeaderEndedBeforeItToldItThatItHasCaughtUp() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewMemberVotesThoughItsLeaderEndedBeforeItToldItThatItHasCaughtUp(boolean restarts) {
         try (TestCluster cluster = TestCluster.of(3, root, TestCluster::patient)) {
             cluster.write("one");
             TestCluster.Node leader = cluster.leader();
@@ -162,11 +166,45 @@ final class MembershipTest {
                     leader.log.changeMembers(cluster.members());
             await().atMost(TestCluster.LONG)
                     .until(() -> isChanging(cluster, leader) && isChanging(cluster, follower));
-            leader.log.resign();
+            if (restarts) {
+                leader.stop();
+                fourth.stop();
+                fourth.restart();
+                leader.restart();
+            } else {
+                leader.log.resign();
+            }
 
             cluster.write("two");
             cluster.awaitTexts(fourth, List.of("one", "two"));
-            assertThat(result(adding)).isInstanceOf(MembershipResult.NotDone.class);
+            assertThat(result(adding)).isNotInstanceOf(MembershipResult.Done.class);
+        }
+    }
+
+    /// The fourth has the longest log, and needs the votes of both that are left.
+    @Test
+    void whoHasMissedThatAMemberWasAddedVotesForIt() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, root, TestCluster::patient)) {
+            cluster.write("one");
+            cluster.awaitConverged();
+            TestCluster.Node away = cluster.except(cluster.leader()).getFirst();
+            away.stop();
+            TestCluster.Node fourth = cluster.add("n4", "a");
+            fourth.create(List.of());
+            change(cluster, cluster.members());
+            TestCluster.Node leader = cluster.leader();
+            cluster.awaitTexts(fourth, List.of("one"));
+            cluster.lose(append -> append.getEntriesCount() > 0 && !isFor(fourth, append));
+            long before = log(cluster, leader).getNextIndex();
+            var _ = leader.log.append(bytes("two"));
+            await().atMost(TestCluster.LONG)
+                    .until(() -> log(cluster, fourth).getNextIndex() > before);
+            leader.stop();
+            cluster.lose(_ -> false);
+            away.restart();
+
+            cluster.write("three");
+            cluster.awaitTexts(away, List.of("one", "two", "three"));
         }
     }
 
@@ -273,10 +311,10 @@ final class MembershipTest {
     }
 
     private static long firstIndex(TestCluster cluster, TestCluster.Node node) throws IOException {
-        return node.server
-                .raft()
-                .getDivision(RatisNames.group(cluster.group))
-                .getRaftLog()
-                .getStartIndex();
+        return log(cluster, node).getStartIndex();
+    }
+
+    private static RaftLog log(TestCluster cluster, TestCluster.Node node) throws IOException {
+        return node.server.raft().getDivision(RatisNames.group(cluster.group)).getRaftLog();
     }
 }

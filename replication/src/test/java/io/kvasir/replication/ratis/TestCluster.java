@@ -8,6 +8,7 @@ import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
@@ -29,7 +30,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.ProtoUtils;
 
 /// Ratis servers in this process, each with one replica of one group, and wires that can be cut.
 final class TestCluster implements AutoCloseable {
@@ -115,6 +123,33 @@ final class TestCluster implements AutoCloseable {
         void restart() {
             start();
             reopen();
+        }
+
+        /// Asks it through its port, as a candidate would.
+        boolean votesFor(ReplicaId candidate, long term, LogPosition last) {
+            RaftRpcRequestProto.Builder header =
+                    RaftRpcRequestProto.newBuilder()
+                            .setRequestorId(RatisNames.peer(candidate).toByteString())
+                            .setReplyId(RatisNames.peer(id).toByteString())
+                            .setRaftGroupId(
+                                    ProtoUtils.toRaftGroupIdProtoBuilder(RatisNames.group(group)));
+            RequestVoteRequestProto request =
+                    RequestVoteRequestProto.newBuilder()
+                            .setServerRequest(header)
+                            .setCandidateTerm(term)
+                            .setCandidateLastEntry(
+                                    TermIndex.valueOf(last.term(), last.index()).toProto())
+                            .build();
+            ManagedChannel channel =
+                    NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+            try {
+                return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+                        .requestVote(request)
+                        .getServerReply()
+                        .getSuccess();
+            } finally {
+                channel.shutdownNow();
+            }
         }
 
         boolean leads() {

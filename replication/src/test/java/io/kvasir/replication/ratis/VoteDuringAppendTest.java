@@ -11,15 +11,10 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.StalledExecutor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.CodeInjectionForTesting;
-import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,7 +40,7 @@ final class VoteDuringAppendTest {
 
             CompletableFuture<AppendResult> append = leader.log.append(bytes("entry"));
             await().atMost(TestCluster.LONG).until(stalled::holdsSomething);
-            boolean voted = vote(cluster, candidate, voter, last);
+            boolean voted = voter.votesFor(candidate.id, last.term() + 1, last);
             stalled.release();
 
             boolean acknowledged = TestCluster.result(append) instanceof AppendResult.Committed;
@@ -82,7 +77,7 @@ final class VoteDuringAppendTest {
             CompletableFuture<AppendResult> append =
                     leader.log.append(bytes("entry".repeat(20_000)));
             awaited(inside);
-            assertThatThrownBy(() -> vote(cluster, candidate, voter, last))
+            assertThatThrownBy(() -> voter.votesFor(candidate.id, last.term() + 1, last))
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
                             busy ->
@@ -102,34 +97,5 @@ final class VoteDuringAppendTest {
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    private static boolean vote(
-            TestCluster cluster,
-            TestCluster.Node candidate,
-            TestCluster.Node voter,
-            LogPosition last)
-            throws Exception {
-        RaftServer from = candidate.server.server;
-        RaftRpcRequestProto header =
-                RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(RatisNames.peer(candidate.id).toByteString())
-                        .setReplyId(RatisNames.peer(voter.id).toByteString())
-                        .setRaftGroupId(
-                                ProtoUtils.toRaftGroupIdProtoBuilder(
-                                        RatisNames.group(cluster.group)))
-                        .build();
-        return from.getServerRpc()
-                .requestVote(
-                        RequestVoteRequestProto.newBuilder()
-                                .setServerRequest(header)
-                                .setCandidateTerm(last.term() + 1)
-                                .setCandidateLastEntry(
-                                        TermIndexProto.newBuilder()
-                                                .setTerm(last.term())
-                                                .setIndex(last.index()))
-                                .build())
-                .getServerReply()
-                .getSuccess();
     }
 }

@@ -1,43 +1,109 @@
 package org.apache.ratis.server.impl;
 
 import io.kvasir.replication.internals.PrivatePart;
+import java.io.IOException;
 import java.util.concurrent.Executor;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.FollowerState.UpdateType;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.LifeCycle.State;
 
-/// The right of a new member to vote. Ratis gives it only when the leader tells the member that it
-/// has caught up. A leader that ends before that may have made it a member already, in the logs of
-/// others: then they need its vote, and would have no leader for ever. So it votes from when it has
-/// heard any leader. That is safe at any time: a candidate needs a log that reaches as far as the
-/// voter's.
+/// Who votes, and for whom, where Ratis is stricter than Raft and a group could elect nobody.
+///
+/// Ratis lets a new member vote only when a leader tells it that it has caught up, and again only
+/// then where it restarts while members change. But others may have made it a member already, and
+/// need its vote. So it votes as soon as it has started.
+///
+/// Ratis gives no vote to a candidate that is not in the voter's configuration. But the voter may
+/// have missed the entry that added it, and that candidate may have the longest log. So a stranger
+/// gets the vote of a replica whose log it exceeds.
+///
+/// Both are safe at any time: a candidate needs a log that reaches as far as the voter's, and
+/// counts votes by its own configuration.
 public final class Suffrage {
     private Suffrage() {}
 
-    /// From the clock, some times in each election timeout. Never waits.
+    /// From the clock, once the replica has started. Never waits.
     ///
-    /// @param threads on which the right is given
+    /// @param threads on which the right to vote is given
     public static void look(RaftServer.Division replica, Executor threads) {
-        RaftServerImpl server = (RaftServerImpl) replica;
-        if (server.getInfo().getLifeCycleState() == State.STARTING && hasHeardLeader(server)) {
-            threads.execute(() -> grant(server));
+        if (replica.getInfo().getLifeCycleState() == State.STARTING) {
+            threads.execute(() -> enfranchise((RaftServerImpl) replica));
         }
     }
 
-    /// None is heard before the replica has started.
-    private static boolean hasHeardLeader(RaftServerImpl replica) {
-        RaftPeerId leader = replica.getState().getLeaderId();
-        return leader != null && !leader.equals(replica.getId());
-    }
-
-    private static void grant(RaftServerImpl replica) {
+    private static void enfranchise(RaftServerImpl replica) {
         synchronized (replica) {
             LifeCycle life = (LifeCycle) PrivatePart.REPLICA_LIFE.get(replica);
-            if (hasHeardLeader(replica)
-                    && life.compareAndTransition(State.STARTING, State.RUNNING)) {
-                replica.getRole().startFollowerState(replica, "heard a leader");
+            if (life.compareAndTransition(State.STARTING, State.RUNNING)) {
+                replica.getRole().startFollowerState(replica, "may vote");
             }
         }
+    }
+
+    /// Answers a candidate. Waits for the disk.
+    public static RequestVoteReplyProto vote(
+            RaftServer.Division replica, RequestVoteRequestProto request) throws IOException {
+        RaftServerImpl voter = (RaftServerImpl) replica;
+        RequestVoteReplyProto reply = voter.requestVote(request);
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        synchronized (voter) {
+            if (!isStrangerAhead(voter, candidate, request) || !isFree(voter, candidate, request)) {
+                return reply;
+            }
+            ServerState state = voter.getState();
+            if (!request.getPreVote()) {
+                // An election of its own need not have ended: it changes nothing any more.
+                var _ =
+                        voter.changeToFollowerAndPersistMetadata(
+                                request.getCandidateTerm(), false, "candidate:" + candidate);
+                state.grantVote(candidate);
+                state.persistMetadata();
+            }
+            voter.getRole()
+                    .getFollowerState()
+                    .ifPresent(timer -> timer.updateLastRpcTime(UpdateType.REQUEST_VOTE));
+            return ServerProtoUtils.toRequestVoteReplyProto(
+                    candidate,
+                    voter.getMemberId(),
+                    /* success= */ true,
+                    state.getCurrentTerm(),
+                    /* shouldShutdown= */ false,
+                    state.getLastEntry(),
+                    request.getServerRequest().getCallId());
+        }
+    }
+
+    /// Not of a replica that is empty: it may have been a member before, and forgotten its log.
+    private static boolean isStrangerAhead(
+            RaftServerImpl voter, RaftPeerId candidate, RequestVoteRequestProto request) {
+        TermIndex last = voter.getState().getLastEntry();
+        return !voter.getRaftConf().containsInConf(candidate)
+                && last != null
+                && last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) < 0;
+    }
+
+    /// It has no leader, and has not given its vote in the candidate's term to another.
+    private static boolean isFree(
+            RaftServerImpl voter, RaftPeerId candidate, RequestVoteRequestProto request) {
+        ServerState state = voter.getState();
+        boolean isLed =
+                state.getLeaderId() != null
+                        && voter.getRole()
+                                .getFollowerState()
+                                .map(FollowerState::isCurrentLeaderValid)
+                                .orElse(false);
+        if (isLed || voter.getInfo().isLeader() || !voter.isRunning()) {
+            return false;
+        }
+        RaftPeerId chosen = state.getVotedFor();
+        return request.getPreVote()
+                || request.getCandidateTerm() > state.getCurrentTerm()
+                || (request.getCandidateTerm() == state.getCurrentTerm()
+                        && (chosen == null || chosen.equals(candidate)));
     }
 }
