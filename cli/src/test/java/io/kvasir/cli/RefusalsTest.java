@@ -80,6 +80,7 @@ class RefusalsTest {
         assertThat(list.status()).isEqualTo(1);
         assertThat(list.err()).startsWith("nothing listens at " + endpoint + " yet; still trying.");
         assertThat(list.err().lines()).hasSize(2);
+        assertThat(list.err()).doesNotContain("UNAVAILABLE: UNAVAILABLE");
     }
 
     @Test

@@ -11,8 +11,14 @@ public class KvasirException extends RuntimeException {
     private final transient RequestFailure failure;
 
     KvasirException(RequestFailure failure) {
-        super(failure.code() + ": " + failure.message());
+        super(withCode(failure));
         this.failure = failure;
+    }
+
+    /// What gRPC has failed with begins with its own code, which may be the same.
+    private static String withCode(RequestFailure failure) {
+        String code = failure.code() + ": ";
+        return failure.message().startsWith(code) ? failure.message() : code + failure.message();
     }
 
     public final ErrorCode code() {
