@@ -21,6 +21,7 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ExportImportFilesMetaData;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -413,6 +414,9 @@ final class RocksPartitionStore implements PartitionStore {
                 throw new StoreClosedException(partition);
             }
             if (generation.acquire()) {
+                // Else RocksDB counts each comparison of keys for this thread: a fourteenth of a
+                // write. It is set for a thread, and a virtual one may be on another each time.
+                database.setPerfLevel(PerfLevel.DISABLE);
                 return generation;
             }
         }
