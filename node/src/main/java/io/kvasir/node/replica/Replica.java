@@ -18,6 +18,7 @@ import io.kvasir.node.proposer.Proposer;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.replication.FenceResult;
@@ -250,10 +251,15 @@ public final class Replica implements LedPartition {
     /// About how many bytes its own items take that have the same partition key as this one. Cheap.
     ///
     /// @param key global key
+    /// @return 0 once the replica is removed: a write that is done must not fail for this
     public long collectionBytes(Bytes key) {
         KeyRange collection = KeyRange.ofPrefix(key.first(GlobalKey.sortKeyOffset(key)));
         KeyRange own = collection.intersection(state().range());
-        return own == null ? 0 : machine.store().storedBytes(Splits.items(own));
+        try {
+            return own == null ? 0 : machine.store().storedBytes(Splits.items(own));
+        } catch (StoreClosedException e) {
+            return 0;
+        }
     }
 
     /// By keyspace, what it has counted. Costs nothing where no entry has been applied since.

@@ -81,12 +81,16 @@ class MergeTest {
         counters.start();
         int before = counters.reads();
         await().atMost(PATIENCE).until(() -> counters.reads() > before + KEYS);
+        Replica absorbed = nodes.replicaOf(MergeOrders.RIGHT_NODES.getFirst(), MergeOrders.RIGHT);
         orders.merge();
         orders.untilMerged();
         int after = counters.reads();
         await().atMost(PATIENCE).until(() -> counters.reads() > after + KEYS);
         counters.stop();
         requireOne();
+        assertThat(absorbed.collectionBytes(counters.keys().getLast()))
+                .as("for the reply to a last write")
+                .isZero();
     }
 
     @Test
