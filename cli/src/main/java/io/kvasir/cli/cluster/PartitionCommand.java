@@ -52,8 +52,8 @@ public final class PartitionCommand {
     @Command(
             name = "merge",
             description =
-                    "Have a partition absorb its right neighbour; both must be small, and the"
-                            + " neighbour's clients wait for a moment.",
+                    "Have a partition absorb its right neighbour, which must be small, and whose"
+                            + " clients wait for a moment.",
             mixinStandardHelpOptions = true)
     int merge(
             @Mixin Connection connection,

@@ -8,6 +8,7 @@ import io.kvasir.control.operation.Operations;
 import io.kvasir.control.placement.balance.LeaderBalance;
 import io.kvasir.control.placement.division.DivisionRoom;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.reason.WhyNot;
 import io.kvasir.control.reconcile.LiveCluster;
@@ -108,18 +109,18 @@ public final class OperatorCalls {
                 request.getRight() == 0
                         ? rightNeighbour(snapshot, left)
                         : entry(snapshot, request.getRight());
-        long bytesMax = reconciler.limits().elastic().mergedBytesMax();
-        long bytes = snapshot.storedBytes(left.id()) + snapshot.storedBytes(right.id());
-        if (bytes > bytesMax) {
-            throw new InvalidArgumentException(
-                    left.id()
-                            + " and "
-                            + right.id()
-                            + " hold "
-                            + bytes
-                            + " bytes together; the limit, by merge-size and split-size, is "
-                            + bytesMax);
-        }
+        ElasticLimits limits = reconciler.limits().elastic();
+        long absorbed = snapshot.storedBytes(right.id());
+        requireAtMost(
+                right.id() + " holds",
+                absorbed,
+                "merge-size and split-size",
+                limits.absorbedBytesMax());
+        requireAtMost(
+                left.id() + " and " + right.id() + " together hold",
+                snapshot.storedBytes(left.id()) + absorbed,
+                "split-size",
+                ElasticLimits.mergedBytesMax(limits.splitBytes()));
         Reply reply =
                 Calls.run(
                         commands,
@@ -127,13 +128,20 @@ public final class OperatorCalls {
                         new Command.MergePartitions(
                                 left.id(),
                                 right.id(),
-                                bytesMax,
+                                limits.absorbedBytesMax(),
                                 "ordered by an operator",
                                 clock.instant()));
         if (reply instanceof Reply.OfMerge(MergeEntry merge)) {
             return response(Operations.of(cluster.snapshot(), merge));
         }
         throw new IllegalStateException("a merge was answered with " + reply);
+    }
+
+    private static void requireAtMost(String holder, long bytes, String settings, long limit) {
+        if (bytes > limit) {
+            throw new InvalidArgumentException(
+                    holder + " " + bytes + " bytes; the limit, by " + settings + ", is " + limit);
+        }
     }
 
     private static PartitionEntry rightNeighbour(ClusterSnapshot snapshot, PartitionEntry left) {

@@ -63,6 +63,17 @@ class MergingPlanTest {
     }
 
     @Test
+    void aLargePartitionAbsorbsASmallOneUpToHalfOfTheSizeAtWhichItWouldBeDivided() {
+        for (int i = 1; i <= partitions; i++) {
+            bytes.put(new PartitionId(i), 5_000 * MEGABYTE);
+        }
+        bytes.put(new PartitionId(4), 60 * MEGABYTE);
+        assertThat(merged()).containsExactly("p3+p4");
+        bytes.put(new PartitionId(3), 5_100 * MEGABYTE);
+        assertThat(merged()).isEmpty();
+    }
+
+    @Test
     void nothingIsMergedWhereThatIsNotWanted() {
         automatic = false;
         assertThat(merged()).isEmpty();
@@ -114,9 +125,9 @@ class MergingPlanTest {
     @Test
     void whatIsMergedIsFarFromBeingDividedAgain() {
         for (int i = 1; i <= partitions; i++) {
-            bytes.put(new PartitionId(i), 33 * MEGABYTE);
+            bytes.put(new PartitionId(i), 65 * MEGABYTE);
         }
-        assertThat(merged()).as("more than merge-size together").isEmpty();
+        assertThat(merged()).as("more than merge-size").isEmpty();
         changeBytes.putAll(bytes);
         bytes.clear();
         assertThat(merged()).as("with the records of their changes").isEmpty();
@@ -130,7 +141,7 @@ class MergingPlanTest {
         }
         assertThat(merged()).as("more than a quarter of split-write-units together").isEmpty();
         loads.clear();
-        assertThat(limits(10 * MEGABYTE).elastic().mergedBytesMax())
+        assertThat(limits(10 * MEGABYTE).elastic().absorbedBytesMax())
                 .as("half of a small split-size")
                 .isEqualTo(5 * MEGABYTE);
     }

@@ -8,6 +8,7 @@ import io.kvasir.node.partition.Merges;
 import io.kvasir.node.partition.Merging.Absorbing;
 import io.kvasir.node.partition.Merging.Sealed;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.StrayNotes;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.MergeSteps.Step;
 import io.kvasir.node.replica.SealedSource.TooLargeException;
@@ -167,6 +168,7 @@ public final class MergeWork {
 
         boolean run() throws IOException {
             long begunNanos = System.nanoTime();
+            requireFewNotes();
             left.proposer().clock().othersCome();
             log((state, nowMs, view) ->
                     Merges.begin(
@@ -192,6 +194,22 @@ public final class MergeWork {
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos),
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sealedNanos));
             return true;
+        }
+
+        /// Replicas may have to go through all of them as they apply the first entry, and other
+        /// partitions would wait for that.
+        private void requireFewNotes() throws TooLargeException {
+            long bytes =
+                    StrayNotes.places(task.right().range()).stream()
+                            .mapToLong(left.store()::storedBytes)
+                            .sum();
+            if (bytes > task.bytesMax()) {
+                throw new TooLargeException(
+                        "its notes of expiry and pointers of a divided item collection take "
+                                + bytes
+                                + " bytes; the limit is "
+                                + task.bytesMax());
+            }
         }
 
         /// @return the neighbour's state, sealed

@@ -22,7 +22,7 @@ public interface SealedSource {
     /// @throws IOException where the node is unknown, unreachable, refuses, or the stream breaks
     void pull(NodeId node, Request request, ChunkReader reader) throws IOException;
 
-    /// The partition has become too large to be absorbed.
+    /// The merge would keep clients waiting for too long.
     final class TooLargeException extends IOException {
         private static final long serialVersionUID = 1L;
 

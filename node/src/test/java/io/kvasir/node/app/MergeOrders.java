@@ -26,13 +26,13 @@ final class MergeOrders {
     static final List<String> RIGHT_NODES = List.of("n2", "n3", "n4");
     static final List<String> ALL = List.of("n1", "n2", "n3", "n4");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final long BYTES_MAX = 64 << 20;
 
     private final TestNodes nodes;
     private final KeyRange leftRange;
     private final KeyRange rightRange;
     private List<String> rightNodes = RIGHT_NODES;
     private long leftEpoch = 1;
+    private long bytesMax = 64 << 20;
     private boolean founded;
     private boolean ordered;
     private boolean abandoned;
@@ -62,6 +62,11 @@ final class MergeOrders {
 
     void merge() {
         ordered = true;
+    }
+
+    void mergeUpTo(long bytes) {
+        bytesMax = bytes;
+        merge();
     }
 
     void abandon() {
@@ -130,7 +135,7 @@ final class MergeOrders {
         return MergeOrder.newBuilder()
                 .setEpoch(leftEpoch)
                 .setRight(right.getPartition())
-                .setBytesMax(BYTES_MAX)
+                .setBytesMax(bytesMax)
                 .setAbandon(abandoned)
                 .build();
     }

@@ -11,6 +11,8 @@ import io.kvasir.node.replica.MergeSteps.Step;
 import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.SplitSteps;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -282,6 +285,25 @@ class MergeTest {
     /// What is left of the absorbed one without a leader goes sooner than it would.
     private static StorageNode.Hooks hooks(SplitSteps splits, MergeSteps merges) {
         return new StorageNode.Hooks(splits, merges, MoveSteps.NONE, true, FORGOTTEN);
+    }
+
+    @Test
+    void aPartitionWithManyNotesOfExpiryAbsorbsNobody() {
+        startAll(MergeSteps.NONE);
+        begin();
+        byte[] note = new byte[2 << 20];
+        new Random(1).nextBytes(note);
+        for (String name : MergeOrders.LEFT_NODES) {
+            PartitionStore store = nodes.replicaOf(name, MergeOrders.LEFT).store();
+            store.write(
+                    List.of(
+                            new Mutation.Put(
+                                    Space.EXPIRY.key(Bytes.utf8("notes")), Bytes.ofOwned(note))));
+            store.flush().join();
+        }
+        orders.mergeUpTo(note.length / 2);
+        orders.untilAbandoned();
+        requireTwo();
     }
 
     private void crashAll(MergePoint point) {

@@ -12,21 +12,24 @@ import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Objects;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Neighbours that are small and cold become one again, so far below what is divided that they stay
-/// so; never so many that fewer partitions are left than the cluster began with. Each node has one
-/// merge at a time. A merge that does not come about in time is given up.
+/// The plan of merges. A small partition is absorbed by its left neighbour where both are cold, and
+/// the whole is so far below what is divided that it stays so; never so many that fewer partitions
+/// are left than the cluster began with. Each node has one merge at a time. A merge that does not
+/// come about in time is given up.
 public final class PartitionMerging {
     /// A sealed partition answers nobody: it is not to wait for long.
     static final Duration TIME_MAX = Duration.ofMinutes(1);
@@ -55,7 +58,7 @@ public final class PartitionMerging {
         boolean calm = !draft.hasActions();
         planned.giveUpLate();
         if (limits.elastic().merge().automatic() && calm) {
-            planned.mergePairs();
+            planned.mergePairs(ElasticLimits.mergedBytesMax(DivisionSize.of(overview, limits)));
         }
     }
 
@@ -83,31 +86,47 @@ public final class PartitionMerging {
     }
 
     /// Few are small and cold in a large cluster: only those are put into the order of their keys.
-    private void mergePairs() {
+    ///
+    /// @param bytesMax of a whole
+    private void mergePairs(long bytesMax) {
         if (snapshot.state().partitions().size() <= fewest) {
             return;
         }
         // One that was divided lately makes no other needless: that would undo the division.
         int spare = -fewest - snapshot.state().merges().size();
-        List<Seen> small = new ArrayList<>();
+        SequencedMap<Bytes, Seen> small = new TreeMap<>();
         for (Seen seen : overview.partitions()) {
             if (hasLasted(seen.entry())) {
                 spare++;
-                if (mayMerge(seen)) {
-                    small.add(seen);
+                if (seen.storedBytes() <= limits.absorbedBytesMax() && mayMerge(seen)) {
+                    small.put(seen.entry().range().start(), seen);
                 }
             }
         }
-        small.sort(Comparator.comparing(seen -> seen.entry().range().start()));
-        Seen before = null;
-        for (Seen seen : small) {
+        Map<Bytes, Seen> lefts = endingAt(new HashSet<>(small.keySet()));
+        for (Map.Entry<Bytes, Seen> right : small.sequencedEntrySet()) {
             if (spare <= 0 || draft.isFull()) {
                 return;
             }
-            boolean merged = before != null && merge(before, seen);
-            spare -= merged ? 1 : 0;
-            before = merged ? null : seen;
+            Seen left = lefts.get(right.getKey());
+            if (left != null && merge(left, right.getValue(), bytesMax)) {
+                spare--;
+                // It is gone, and absorbs nobody.
+                lefts.remove(right.getValue().entry().range().end());
+            }
         }
+    }
+
+    /// Those that may be merged and end at one of these keys, by that key.
+    private Map<Bytes, Seen> endingAt(Set<Bytes> keys) {
+        Map<Bytes, Seen> found = new HashMap<>();
+        for (Seen seen : overview.partitions()) {
+            Bytes end = seen.entry().range().end();
+            if (end != null && keys.contains(end) && hasLasted(seen.entry()) && mayMerge(seen)) {
+                found.put(end, seen);
+            }
+        }
+        return found;
     }
 
     private boolean hasLasted(PartitionEntry entry) {
@@ -124,18 +143,20 @@ public final class PartitionMerging {
         return seen.leader() != null
                 && !entry.isForming()
                 && seen.leader().seal().isEmpty()
-                && isSmallAndCold(seen.leader(), null)
+                && isCold(seen.leader().load(), ReplicaLoad.NONE)
                 && snapshot.state().rangeChange(entry.id()).isEmpty();
     }
 
     /// @return whether the two are to become one
-    private boolean merge(Seen before, Seen seen) {
+    private boolean merge(Seen before, Seen seen, long bytesMax) {
         PartitionEntry left = before.entry();
         PartitionEntry right = seen.entry();
         ReplicaReport first = before.leader();
         ReplicaReport second = seen.leader();
-        boolean neighbours = Objects.equals(right.range().start(), left.range().end());
-        if (!neighbours || first == null || second == null || !isSmallAndCold(first, second)) {
+        if (first == null
+                || second == null
+                || first.diskBytes() + second.diskBytes() > bytesMax
+                || !isCold(first.load(), second.load())) {
             return false;
         }
         int shards = first.openShards() + second.openShards();
@@ -153,31 +174,25 @@ public final class PartitionMerging {
         note(left.id());
         note(right.id());
         String reason =
-                left.id()
-                        + " and "
-                        + right.id()
-                        + " hold "
-                        + (first.diskBytes() + second.diskBytes())
-                        + " bytes together, and little is asked of them";
+                right.id()
+                        + " holds "
+                        + second.diskBytes()
+                        + " bytes, and little is asked of it and of "
+                        + left.id();
         draft.add(
                 new Action(
                         new Command.MergePartitions(
                                 left.id(),
                                 right.id(),
-                                limits.mergedBytesMax(),
+                                limits.absorbedBytesMax(),
                                 reason,
                                 snapshot.now()),
                         reason));
         return true;
     }
 
-    /// @param right null: only the left one
-    private boolean isSmallAndCold(ReplicaReport left, @Nullable ReplicaReport right) {
-        ReplicaLoad first = left.load();
-        ReplicaLoad second = right == null ? ReplicaLoad.NONE : right.load();
-        long bytes = left.diskBytes() + (right == null ? 0 : right.diskBytes());
-        return bytes <= limits.mergedBytesMax()
-                && first.readUnits() + second.readUnits() <= limits.mergedReadUnitsMax()
+    private boolean isCold(ReplicaLoad first, ReplicaLoad second) {
+        return first.readUnits() + second.readUnits() <= limits.mergedReadUnitsMax()
                 && first.writeUnits() + second.writeUnits() <= limits.mergedWriteUnitsMax();
     }
 

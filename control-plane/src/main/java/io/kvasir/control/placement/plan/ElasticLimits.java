@@ -61,9 +61,16 @@ public record ElasticLimits(
                 MergeLimits.DEFAULT);
     }
 
+    /// What a partition may hold to be absorbed.
+    public long absorbedBytesMax() {
+        return Math.min(merge.bytesMax(), mergedBytesMax(splitBytes));
+    }
+
     /// What two neighbours may hold together to be merged.
-    public long mergedBytesMax() {
-        return Math.min(merge.bytesMax(), splitBytes / 2);
+    ///
+    /// @param divisionBytes at which the whole would be divided
+    public static long mergedBytesMax(long divisionBytes) {
+        return divisionBytes / 2;
     }
 
     /// What they may take together.
