@@ -221,6 +221,11 @@ final class StateMachineAdapter extends BaseStateMachine
     }
 
     @Override
+    public void failed(long last, Throwable cause) {
+        broken("going on after entry " + last, cause);
+    }
+
+    @Override
     public void apply(LogEntryProto entry) {
         if (!applies || replaced || failed) {
             return;

@@ -13,6 +13,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.MemoizedSupplier;
@@ -37,6 +38,9 @@ public final class SharedUpdater extends StateMachineUpdater {
         void apply(LogEntryProto entry);
 
         void end();
+
+        /// No turn comes any more, and the replica is closed.
+        void failed(long applied, Throwable cause);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedUpdater.class);
@@ -210,7 +214,7 @@ public final class SharedUpdater extends StateMachineUpdater {
             }
             return more;
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error("{} failed after {}", this, applied, e);
+            target.failed(applied, e);
             state = State.FAILED;
             server.close();
             end();
@@ -250,7 +254,14 @@ public final class SharedUpdater extends StateMachineUpdater {
     /// who may wait for the disk.
     private @Nullable LogEntryProto next() throws IOException {
         LogEntryProto cached = CachedEntries.at(log, applied + 1);
-        return cached == null ? log.get(applied + 1) : cached;
+        try {
+            return cached == null ? log.get(applied + 1) : cached;
+        } catch (RaftLogIOException e) {
+            // Ratis keeps to itself why it could not read the file.
+            return CachedEntries.read(log, applied + 1, 1).stream()
+                    .findFirst()
+                    .orElseThrow(() -> e);
+        }
     }
 
     private synchronized void end() {
