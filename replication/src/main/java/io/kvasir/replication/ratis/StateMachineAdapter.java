@@ -31,12 +31,16 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What Ratis takes for a state machine: passes committed entries, in order and one at a time, to
 /// ours, and Ratis's events to those whom they concern. Apply is synchronous and never fails; what
 /// throws there ends the process.
 final class StateMachineAdapter extends BaseStateMachine
         implements SnapshotInstaller.Target, SharedUpdater.Target {
+    private static final Logger LOG = LoggerFactory.getLogger(StateMachineAdapter.class);
+
     /// What the replica's other parts want to hear. None of it may block.
     interface Listener {
         void opened(RaftServer.Division division);
@@ -297,6 +301,8 @@ final class StateMachineAdapter extends BaseStateMachine
         failed = true;
         if (first && !closing) {
             fatal.fatal(group + ": " + doing + " failed", cause);
+        } else {
+            LOG.warn("{}: {} failed while the replica stops", group, doing, cause);
         }
     }
 
