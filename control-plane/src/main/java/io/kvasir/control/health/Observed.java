@@ -15,16 +15,19 @@ import org.pcollections.TreePMap;
 public final class Observed {
     private final long sinceNanos;
     private final TreePMap<NodeId, NodeReport> reports;
+    private final TreePMap<NodeId, ClockReading> promptClocks;
     private final TreePMap<PartitionId, GroupReport> groups;
     private final SortedMap<String, Optional<Level>> controlPlanes;
 
     private Observed(
             long sinceNanos,
             TreePMap<NodeId, NodeReport> reports,
+            TreePMap<NodeId, ClockReading> promptClocks,
             TreePMap<PartitionId, GroupReport> groups,
             SortedMap<String, Optional<Level>> controlPlanes) {
         this.sinceNanos = sinceNanos;
         this.reports = reports;
+        this.promptClocks = promptClocks;
         this.groups = groups;
         this.controlPlanes = controlPlanes;
     }
@@ -33,7 +36,8 @@ public final class Observed {
     ///
     /// @param nowNanos when listening begins, by the leader's own monotonic clock
     public static Observed since(long nowNanos) {
-        return new Observed(nowNanos, TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+        return new Observed(
+                nowNanos, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
     }
 
     public Observed with(NodeReport report) {
@@ -50,12 +54,26 @@ public final class Observed {
                 changed = changed.plus(replica.partition(), heard);
             }
         }
-        return new Observed(sinceNanos, reports.plus(node, report), changed, controlPlanes);
+        return new Observed(
+                sinceNanos,
+                reports.plus(node, report),
+                withPromptClock(report),
+                changed,
+                controlPlanes);
+    }
+
+    private TreePMap<NodeId, ClockReading> withPromptClock(NodeReport report) {
+        NodeId node = report.node().id();
+        return report(node)
+                .flatMap(NodeReport::clock)
+                .filter(before -> report.clock().filter(now -> now.vouchesFor(before)).isPresent())
+                .map(before -> promptClocks.plus(node, before))
+                .orElse(promptClocks);
     }
 
     /// @param levels what the build of each control plane understands; empty: it does not answer
     public Observed withControlPlanes(Map<String, Optional<Level>> levels) {
-        return new Observed(sinceNanos, reports, groups, TreePMap.from(levels));
+        return new Observed(sinceNanos, reports, promptClocks, groups, TreePMap.from(levels));
     }
 
     /// What the build of each control plane understands, and none of those that do not answer.
@@ -85,6 +103,11 @@ public final class Observed {
 
     public Optional<NodeReport> report(NodeId node) {
         return Optional.ofNullable(reports.get(node));
+    }
+
+    /// The last reading of a node's clock that is known to have come at once.
+    public Optional<ClockReading> promptClock(NodeId node) {
+        return Optional.ofNullable(promptClocks.get(node));
     }
 
     public Optional<ReplicaReport> replica(NodeId node, PartitionId partition) {
@@ -119,6 +142,11 @@ public final class Observed {
         if (last != null && nowNanos - last.atNanos() <= silenceMax.toNanos()) {
             return NodeHealth.ALIVE;
         }
-        return nowNanos - sinceNanos <= silenceMax.toNanos() ? NodeHealth.UNKNOWN : NodeHealth.DEAD;
+        return isRecent(nowNanos, silenceMax) ? NodeHealth.UNKNOWN : NodeHealth.DEAD;
+    }
+
+    /// Whether listening began so lately that a node that is alive may not have been heard.
+    public boolean isRecent(long nowNanos, Duration silenceMax) {
+        return nowNanos - sinceNanos <= silenceMax.toNanos();
     }
 }

@@ -1,7 +1,8 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.health.ClockReading;
 import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.health.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.model.cluster.NodeId;
 import java.util.Arrays;
@@ -19,17 +20,21 @@ public final class ClusterTime {
     /// one. Of two in the middle it is the lesser: what is dated late is put right by the next
     /// answer, what is dated ahead stays so.
     ///
-    /// @return milliseconds since 1970; empty while this leader has yet to hear a node, or to find
-    ///   that it is dead: the few that came first may be those that are wrong
+    /// A report that has waited seconds for an election would set the time back by as much. So of
+    /// each node the last reading counts that came at once, and another only where there is none.
+    ///
+    /// @return milliseconds since 1970; empty while a new leader lacks such a reading of some node:
+    ///   the few that came first may be those that are wrong
     public static OptionalLong of(ClusterSnapshot snapshot) {
+        Observed observed = snapshot.observed();
         LongStream.Builder told = LongStream.builder();
         for (NodeId node : snapshot.state().nodes().keySet()) {
-            Optional<NodeReport> report = snapshot.observed().report(node);
-            if (report.isPresent()) {
-                report.get().clockAt(snapshot.nowNanos()).ifPresent(told::add);
-            } else if (snapshot.health(node) == NodeHealth.UNKNOWN) {
+            Optional<ClockReading> prompt = observed.promptClock(node);
+            if (prompt.isEmpty() && observed.isRecent(snapshot.nowNanos(), snapshot.silenceMax())) {
                 return OptionalLong.empty();
             }
+            prompt.or(() -> observed.report(node).flatMap(NodeReport::clock))
+                    .ifPresent(reading -> told.add(reading.at(snapshot.nowNanos())));
         }
         long[] clocks = told.build().toArray();
         Arrays.sort(clocks);

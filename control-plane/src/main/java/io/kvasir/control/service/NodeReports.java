@@ -60,7 +60,7 @@ final class NodeReports {
                         wire.getReplicasList().stream().map(NodeReports::fromWire).toList(),
                         capacity(wire),
                         Level.ofWire(wire.getLevel()))
-                .withClock(wire.getNowMs());
+                .withClock(wire.getNowMs(), wire.getPromptNowMs());
     }
 
     private static NodeCapacity capacity(HeartbeatRequest wire) {

@@ -61,9 +61,48 @@ class ClusterTimeTest {
         join("n1", "n2");
         hear("n1", 0, 0);
         hear("n2", 0, 0);
+        assertThat(timeAfter(6_000)).isEmpty();
+        hear("n2", 6_000, NOW_MS);
+        assertThat(timeAfter(6_000)).hasValue(NOW_MS);
+    }
+
+    @Test
+    void reportsThatWaitedForTheElectionTellNoTime() {
+        join("n1", "n2");
+        hear("n1", 0, NOW_MS - 2_000, 0);
+        hear("n2", 0, NOW_MS, 0);
         assertThat(timeAfter(0)).isEmpty();
-        hear("n2", 0, NOW_MS);
-        assertThat(timeAfter(0)).hasValue(NOW_MS);
+        hear("n1", 1_000, NOW_MS + 1_000, 0);
+        hear("n2", 1_000, NOW_MS + 1_000, NOW_MS);
+        assertThat(timeAfter(1_000)).isEmpty();
+        hear("n1", 2_000, NOW_MS + 2_000, NOW_MS + 1_000);
+        assertThat(timeAfter(2_000)).hasValue(NOW_MS + 2_000);
+    }
+
+    @Test
+    void aReportThatWasLongUnderWayDoesNotSetTheTimeBack() {
+        join("n1", "n2");
+        hear("n1", 7_000, NOW_MS);
+        hear("n2", 7_000, NOW_MS);
+        hear("n1", 10_000, NOW_MS + 1_000, NOW_MS);
+        assertThat(timeAfter(10_000)).hasValue(NOW_MS + 3_000);
+        hear("n1", 11_000, NOW_MS + 4_000, 0);
+        assertThat(timeAfter(11_000)).hasValue(NOW_MS + 4_000);
+    }
+
+    @Test
+    void whatAnotherLeaderAnsweredAtOnceVouchesForNothingHere() {
+        join("n1");
+        hear("n1", 0, NOW_MS - 3_000, 0);
+        hear("n1", 1_000, NOW_MS + 1_000, NOW_MS);
+        assertThat(timeAfter(1_000)).isEmpty();
+    }
+
+    @Test
+    void nodesThatAreNeverAnsweredAtOnceHaveATimeAllTheSame() {
+        join("n1");
+        hear("n1", 6_000, NOW_MS, 0);
+        assertThat(timeAfter(6_000)).hasValue(NOW_MS);
     }
 
     private static Node node(String name) {
@@ -79,7 +118,13 @@ class ClusterTimeTest {
         }
     }
 
+    /// A report that was answered at once, and the next one, which says so.
     private void hear(String name, long afterMs, long clockMs) {
+        hear(name, afterMs, clockMs, 0);
+        hear(name, afterMs, clockMs, clockMs);
+    }
+
+    private void hear(String name, long afterMs, long clockMs, long promptMs) {
         observed =
                 observed.with(
                         NodeReport.of(
@@ -87,7 +132,7 @@ class ClusterTimeTest {
                                         TimeUnit.MILLISECONDS.toNanos(afterMs),
                                         List.of(),
                                         NodeCapacity.UNKNOWN)
-                                .withClock(clockMs));
+                                .withClock(clockMs, promptMs));
     }
 
     private OptionalLong timeAfter(long millis) {

@@ -16,18 +16,31 @@ final class ControlPlaneLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneLink.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
+    /// A report that is answered within this time has told this machine's clock well enough.
+    private static final Duration PROMPT = Duration.ofMillis(250);
+
     private final ControlPlaneCalls calls;
     private boolean reachable = true;
+    private long promptNowMs;
 
     ControlPlaneLink(List<String> controlPlanes) {
         calls = new ControlPlaneCalls(controlPlanes);
     }
 
+    /// Adds this machine's clock to it.
+    ///
     /// @return empty where no control plane answered, or it refused the node
-    Optional<HeartbeatResponse> report(HeartbeatRequest request) {
+    Optional<HeartbeatResponse> report(HeartbeatRequest.Builder report) {
+        long askedNanos = System.nanoTime();
+        HeartbeatRequest request =
+                report.setNowMs(System.currentTimeMillis()).setPromptNowMs(promptNowMs).build();
+        promptNowMs = 0;
         try {
             HeartbeatResponse response =
                     calls.repeat(ControlPlaneGrpc.getHeartbeatMethod(), request, CALL_TIMEOUT);
+            if (System.nanoTime() - askedNanos <= PROMPT.toNanos()) {
+                promptNowMs = request.getNowMs();
+            }
             if (!reachable) {
                 LOG.info("the control plane answers again");
             }

@@ -469,7 +469,7 @@ public final class StorageNode implements AutoCloseable {
         return answer.isPresent();
     }
 
-    private HeartbeatRequest report() {
+    private HeartbeatRequest.Builder report() {
         HeartbeatRequest.Builder report =
                 HeartbeatRequest.newBuilder()
                         .setNode(ClusterCodec.toWire(node()))
@@ -477,11 +477,10 @@ public final class StorageNode implements AutoCloseable {
                                 Reports.wire(replicas, self, indexes, clusterClock.millis()))
                         .setDiskBytes(disk.totalBytes())
                         .setDiskFreeBytes(disk.freeBytes())
-                        .setReplicasRoom(replicas.room())
-                        .setNowMs(System.currentTimeMillis());
+                        .setReplicasRoom(replicas.room());
         CpuLoad.MACHINE.recent().ifPresent(report::setCpuLoad);
         membership.tell(report);
-        return report.build();
+        return report;
     }
 
     /// Takes orders as a control plane answers with them.

@@ -52,8 +52,7 @@ class FirstReportTest {
             // A process's first call can take longer than a node waits.
             try (ControlPlaneLink link = new ControlPlaneLink(List.of(address))) {
                 await().atMost(Duration.ofMinutes(1))
-                        .until(() ->
-                                link.report(HeartbeatRequest.getDefaultInstance()).isPresent());
+                        .until(() -> link.report(HeartbeatRequest.newBuilder()).isPresent());
             }
             try (StorageNode node = StorageNode.start(config(address))) {
                 assertThat(answered).as("%s serves after the answer", node.id()).isTrue();
