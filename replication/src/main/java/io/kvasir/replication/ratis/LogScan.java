@@ -7,11 +7,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,7 +26,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /// A check of a stored log before Ratis opens it, since Ratis may vote with it as soon as it is
-/// open. A torn last entry was never acknowledged and is dropped; anything else that is missing
+/// open. A torn last entry was never acknowledged and is cut off; anything else that is missing
 /// was.
 ///
 /// What is read may be in the system's memory alone, for good: where a sync has failed, Linux keeps
@@ -43,10 +47,16 @@ final class LogScan {
     private final Predicate<Path> fresh;
     private final CRC32C checksum = new CRC32C();
 
+    /// Open segments that go on behind their last whole entry, with where that ends.
+    private final Map<Path, Integer> torn = new HashMap<>();
+
     /// Of one segment at a time: its first `length` are.
     private byte[] bytes = new byte[0];
 
     private int length;
+
+    /// So many of them are whole entries, with the header before those.
+    private int wholeLength;
 
     /// @param fresh of segments: whether all that one has was synced since the server has started
     LogScan(GroupId group, int entryBytesMax, Predicate<Path> fresh) {
@@ -77,7 +87,7 @@ final class LogScan {
                         group, "the log lacks entries " + next + " to " + (segment.first() - 1));
             }
             if (segment.first() > last + 1) {
-                before.forEach(LogScan::delete);
+                before.forEach(this::delete);
                 before.clear();
             }
             before.add(segment);
@@ -86,7 +96,20 @@ final class LogScan {
         return last;
     }
 
-    private static void delete(Segment segment) {
+    /// Cuts off what follows the last whole entry, for Ratis opens no log with that. To be called
+    /// once the log is known to lack nothing: a damaged one stays as it was found.
+    void cutTornEnd() {
+        torn.forEach((file, whole) -> {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                channel.truncate(whole);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot cut the end off " + file, e);
+            }
+        });
+    }
+
+    private void delete(Segment segment) {
+        torn.remove(segment.path());
         try {
             Files.delete(segment.path());
         } catch (IOException e) {
@@ -112,6 +135,9 @@ final class LogScan {
         if (!closed && last > synced && !fresh.test(segment.path())) {
             writeAnew(segment.path());
         }
+        if (!closed && wholeLength < length) {
+            torn.put(segment.path(), wholeLength);
+        }
         return last;
     }
 
@@ -129,6 +155,7 @@ final class LogScan {
     /// in Java, which takes a starting server many times as long; and Ratis reads all once more.
     private long wholeEntries(Path file, long most) throws IOException {
         read(file);
+        wholeLength = 0;
         ByteBuffer header = SegmentedRaftLogFormat.getHeaderBytebuffer();
         int start = header.remaining();
         if (length < start || !header.equals(ByteBuffer.wrap(bytes, 0, start))) {
@@ -139,6 +166,7 @@ final class LogScan {
         try {
             while (count < most && skipEntry(in, start)) {
                 count++;
+                wholeLength = start + in.getTotalBytesRead();
             }
         } catch (InvalidProtocolBufferException torn) {
             // The file ends within an entry.

@@ -326,9 +326,9 @@ public final class RatisReplicationServer implements ReplicationServer {
             throw new LogCorruptedException(group, "the record of its term and vote is damaged");
         }
         long durable = stateMachine.durablePosition().index();
-        long last =
-                new LogScan(group, RatisSettings.logEntryBytes(context.config()), writer::isFresh)
-                        .lastIndex(files.log(group), durable, files.marked(group));
+        LogScan scan =
+                new LogScan(group, RatisSettings.logEntryBytes(context.config()), writer::isFresh);
+        long last = scan.lastIndex(files.log(group), durable, files.marked(group));
         if (entry.phase() == Phase.INSTALLING) {
             entry = entry.with(Math.max(durable, files.marked(group)), Phase.WHOLE);
             files.write(group, entry);
@@ -339,6 +339,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                     group,
                     "the log ends at " + last + ", but held all that is committed up to " + known);
         }
+        scan.cutTornEnd();
         RatisLog log = add(group, entry.formedWith(), stateMachine, false);
         formed(group);
         return log;

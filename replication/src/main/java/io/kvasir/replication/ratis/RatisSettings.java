@@ -118,8 +118,9 @@ final class RatisSettings {
         // The default puts entries into the log on another thread, after their leader's term was
         // compared: see GroupGate.
         Log.setAppendEntriesComposeEnabled(properties, false);
-        // A torn last entry must not stop the process; a log that lost more is refused on opening.
-        Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.WARN_AND_RETURN);
+        // Else Ratis cuts a segment where a read of it fails, if only once. What is torn, LogScan
+        // has cut.
+        Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
         // Either would acknowledge what no disk holds.
         Log.setAsyncFlushEnabled(properties, false);
         Log.setUnsafeFlushEnabled(properties, Safeguard.LOG_SYNC.isOff());

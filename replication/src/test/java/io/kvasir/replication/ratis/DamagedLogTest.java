@@ -9,6 +9,7 @@ import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.LogPosition;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
@@ -120,16 +122,56 @@ final class DamagedLogTest {
             GroupFiles files = new GroupFiles(damaged.folder);
             await().atMost(TestCluster.LONG).until(() -> files.marked(cluster.group) >= 10);
             damaged.stop();
-            try (RandomAccessFile file =
-                    new RandomAccessFile(openSegment(damaged).toFile(), "rw")) {
-                long middle = end(file) / 2;
-                file.seek(middle);
-                int was = file.read();
-                file.seek(middle);
-                file.write(was ^ 0x10);
-            }
+            flip(openSegment(damaged), middle(openSegment(damaged)));
             damaged.start();
             assertThatThrownBy(damaged::reopen).isInstanceOf(LogCorruptedException.class);
+        }
+    }
+
+    @Test
+    void aReadThatFailsAfterTheLogWasFoundWholeCostsNoEntry() throws Exception {
+        try (TestCluster cluster = TestCluster.of(1, root)) {
+            List<String> texts = cluster.writeLarge("w", 10, 10);
+            TestCluster.Node node = cluster.leader();
+            node.stop();
+            Path segment = openSegment(node);
+            long middle = middle(segment);
+            // It is asked once before the log is checked, and again before Ratis reads that.
+            AtomicInteger asked = new AtomicInteger();
+            RecordingStateMachine state = new RecordingStateMachine(node.state.disk(), _ -> null);
+            state.beforeDurablePosition =
+                    () -> {
+                        if (asked.incrementAndGet() == 2) {
+                            flip(segment, middle);
+                        }
+                    };
+            node.start();
+            assertThatThrownBy(() -> node.server.open(cluster.group, state))
+                    .isInstanceOf(UncheckedIOException.class);
+            node.stop();
+
+            flip(segment, middle);
+            // A node's process would have ended, and its lock with it.
+            Files.delete(new GroupFiles(node.folder).log(cluster.group).resolve("in_use.lock"));
+            node.restart();
+            cluster.awaitTexts(node, texts);
+        }
+    }
+
+    private static long middle(Path segment) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "r")) {
+            return end(file) / 2;
+        }
+    }
+
+    private static void flip(Path segment, long position) {
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.seek(position);
+            int was = file.read();
+            file.seek(position);
+            file.write(was ^ 0x10);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

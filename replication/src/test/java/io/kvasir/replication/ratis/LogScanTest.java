@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogScanTest {
     private static final int ENTRY_BYTES = 5;
@@ -61,6 +63,35 @@ class LogScanTest {
 
         assertThat(Files.isSameFile(before, open)).isEqualTo(!other);
         assertThat(open).hasBinaryContent(bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {8, 11})
+    void aTornLastEntryIsCutOff(long synced) throws IOException {
+        Path open = segment("log_inprogress_9", 3);
+        byte[] whole = Files.readAllBytes(open);
+        Files.write(
+                open,
+                new byte[] {ENTRY_BYTES, 1, 0, 0, 0, 0, 0, 0, 0, 0},
+                StandardOpenOption.APPEND);
+
+        LogScan scan = scan();
+        assertThat(scan.lastIndex(folder, 8, synced)).isEqualTo(11);
+        assertThat(Files.size(open)).as("before the log is accepted").isGreaterThan(whole.length);
+        scan.cutTornEnd();
+
+        assertThat(open).hasBinaryContent(whole);
+    }
+
+    @Test
+    void aSegmentWhoseHeaderIsTornIsEmptied() throws IOException {
+        Path open = Files.write(segment("log_inprogress_9", 0), new byte[] {0, 'a', 'f'});
+
+        LogScan scan = scan();
+        assertThat(scan.lastIndex(folder, 8, 8)).isEqualTo(-1);
+        scan.cutTornEnd();
+
+        assertThat(open).isEmptyFile();
     }
 
     private static LogScan scan() {

@@ -57,6 +57,9 @@ final class RecordingStateMachine implements StateMachine {
     /// Runs before each entry is applied.
     volatile Runnable beforeApply = () -> {};
 
+    /// Runs whenever the durable position is asked for.
+    volatile Runnable beforeDurablePosition = () -> {};
+
     /// Where set: a pulled copy is put in place only when it opens.
     volatile CountDownLatch installGate;
 
@@ -87,6 +90,7 @@ final class RecordingStateMachine implements StateMachine {
 
     @Override
     public LogPosition durablePosition() {
+        beforeDurablePosition.run();
         return disk.position();
     }
 
