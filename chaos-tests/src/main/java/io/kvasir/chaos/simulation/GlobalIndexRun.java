@@ -75,6 +75,7 @@ public final class GlobalIndexRun {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration SETTLED = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Duration.ofMillis(60);
+    private static final Duration STEADY = Duration.ofMillis(2);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     /// Longer than the network holds anything up.
@@ -178,6 +179,28 @@ public final class GlobalIndexRun {
         stopped = true;
         nodes.simulation.runFor(REST.multipliedBy(2));
         return new Slowness(List.copyOf(refused), lag, judged(_ -> true));
+    }
+
+    /// How long an index takes to get the items that a table has. To be called once, instead of
+    /// `play`.
+    ///
+    /// @param written whether the table is written to meanwhile
+    Duration playBackfill(int items, boolean written) {
+        stopped = true;
+        every(TICK, this::tick);
+        awaitWhole();
+        for (int i = 0; i < items; i++) {
+            write("item" + i, Optional.of(item(i)), this::note);
+            nodes.simulation.runFor(STEADY);
+        }
+        nodes.simulation.runFor(SETTLED);
+        if (written) {
+            every(STEADY, this::write);
+        }
+        long start = nodes.simulation.nanoTime();
+        indexes = List.of(SMALL, LARGE);
+        awaitWhole();
+        return Duration.ofNanos(nodes.simulation.nanoTime() - start);
     }
 
     private Duration lag() {

@@ -60,6 +60,14 @@ class GlobalIndexSimulationTest {
         assertThat(slowness.afterwards()).isInstanceOf(Verdict.Holds.class);
     }
 
+    /// Without a rest it takes less than twice as long: changes have a turn after each of its own.
+    @Test
+    void aBackfillLeavesHalfOfTheTimeToWriters() {
+        Duration alone = new GlobalIndexRun(new Seed(1)).playBackfill(4_000, false);
+        Duration beside = new GlobalIndexRun(new Seed(1)).playBackfill(4_000, true);
+        assertThat(beside).isBetween(alone.multipliedBy(2), alone.multipliedBy(5));
+    }
+
     /// One in which partitions merge, too.
     @Test
     void theSameSeedGivesTheSameRun() {

@@ -64,6 +64,7 @@ final class IndexFeed {
     private final LongSupplier nanoTime;
     private final BooleanSupplier logIsFull;
     private final IndexPressure pressure;
+    private final BackfillPace pace;
     private final SlowParts slow = new SlowParts();
     private volatile @Nullable Session session;
     private volatile @Nullable Throwable broken;
@@ -80,6 +81,8 @@ final class IndexFeed {
     enum Next {
         /// More, for it went well.
         MORE,
+        /// More of a backfill, once writers have had their share of the time.
+        YIELD,
         /// The same again, at once.
         AGAIN,
         /// Nothing, until something changes.
@@ -122,6 +125,7 @@ final class IndexFeed {
         this.turnsOfSlowParts = turnsOfSlowParts;
         this.nanoTime = nanoTime;
         this.logIsFull = logIsFull;
+        this.pace = new BackfillPace(nanoTime.getAsLong());
         this.answeredNanos = nanoTime.getAsLong() - SlowParts.ANSWERS_NANOS_MAX;
         this.pressure = new IndexPressure(table, index, replica.proposer().indexBacklogs());
     }
@@ -144,6 +148,10 @@ final class IndexFeed {
         return SlowParts.isLately(answeredNanos, now)
                 ? new Behind(SlowParts.earlier(answering, behindSinceMs), silent)
                 : new Behind(answering, SlowParts.earlier(silent, behindSinceMs));
+    }
+
+    BackfillPace pace() {
+        return pace;
     }
 
     /// What the index shows of the partition.
@@ -359,9 +367,7 @@ final class IndexFeed {
                             this::change);
             Bytes end = last;
             complete =
-                    end == null || (records < RECORDS_MAX && !round.isFull())
-                            ? state.hybridTime()
-                            : ChangeRecord.version(end) - 1;
+                    end == null || hasRoom() ? state.hybridTime() : ChangeRecord.version(end) - 1;
             if (!isBehind) {
                 behind(0);
             }
@@ -385,10 +391,18 @@ final class IndexFeed {
             if (state.range().contains(record.globalKey())) {
                 round.add(record);
             }
-            return ++records < RECORDS_MAX && !round.isFull();
+            records++;
+            return hasRoom();
+        }
+
+        private boolean hasRoom() {
+            return records < RECORDS_MAX && !round.isFull();
         }
 
         CompletableFuture<Next> walk() {
+            if (part == null) {
+                pace.begin(nanoTime.getAsLong());
+            }
             KeyRange held = state.range().intersection(GlobalKey.keyspaceRange(table));
             KeyRange rest =
                     held == null
@@ -399,7 +413,7 @@ final class IndexFeed {
                         .scan(
                                 Space.ITEM.range(rest),
                                 Direction.FORWARD,
-                                Tier.BULK,
+                                Tier.ONCE,
                                 (key, value) -> {
                                     round.add(key, value);
                                     last = key;
@@ -545,7 +559,8 @@ final class IndexFeed {
                 shows(further);
             }
             pressure.took(behindSinceMs, records);
-            return Next.MORE;
+            // Changes that fill a round must not wait: they would never be caught up with.
+            return records > 0 && hasRoom() && further.walk().isPresent() ? Next.YIELD : Next.MORE;
         }
     }
 

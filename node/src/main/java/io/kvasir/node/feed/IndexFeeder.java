@@ -249,6 +249,10 @@ public final class IndexFeeder implements IndexFences {
                 place.failures = 0;
                 again(place);
             }
+            case YIELD -> {
+                place.failures = 0;
+                place.notBeforeNanos = place.feed.pace().nextNanos(nanoTime.getAsLong());
+            }
             case AGAIN -> again(place);
             case REST -> {
                 place.failures = 0;

@@ -26,6 +26,9 @@ public interface StoreReader {
         CACHE,
         /// The disk where needed.
         DISK,
+        /// The disk, without disturbing the cache: for some hundred records that nobody reads
+        /// again.
+        ONCE,
         /// The disk, with read-ahead, and without disturbing the cache.
         BULK
     }

@@ -245,6 +245,7 @@ final class RocksPartitionStore implements PartitionStore {
         return switch (tier) {
             case CACHE -> new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
             case DISK -> new ReadOptions();
+            case ONCE -> new ReadOptions().setFillCache(false);
             case BULK ->
                     new ReadOptions().setFillCache(false).setReadaheadSize(BULK_READAHEAD_BYTES);
         };
