@@ -5,6 +5,7 @@ import io.kvasir.bench.load.ClosedLoop;
 import io.kvasir.bench.load.Load;
 import io.kvasir.bench.load.OpenLoop;
 import io.kvasir.bench.load.Window;
+import io.kvasir.bench.servers.KvasirServers;
 import io.kvasir.bench.store.ItemBatches;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
@@ -69,7 +70,7 @@ final class BackgroundRun {
     }
 
     Result measure(List<String> routers) throws Exception {
-        try (KvasirClient client = KvasirClient.builder().endpoints(routers).build()) {
+        try (KvasirClient client = KvasirServers.client(routers).build()) {
             client.createTable(FILLED, KeySchema.of(KEY, KeyType.S));
             client.createTable(OTHER, KeySchema.of(KEY, KeyType.S));
             new ItemBatches(client, FILLED, number -> item(number, 0)).put(items);

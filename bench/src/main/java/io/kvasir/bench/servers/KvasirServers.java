@@ -4,6 +4,7 @@ import io.kvasir.cli.local.LocalCluster;
 import io.kvasir.cli.local.LocalLayout;
 import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.client.KvasirClient;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class KvasirServers {
     private static final int SERVERS = 3;
     private static final Duration READY_PATIENCE = Duration.ofMinutes(3);
+
+    /// The first call meets virtual machines that have yet to load its code, the caller's too.
+    private static final Duration CALL_PATIENCE = Duration.ofSeconds(30);
 
     private final Path folder;
     private final LoopbackPorts ports;
@@ -71,6 +75,13 @@ public final class KvasirServers {
                     .forEach(pids::add);
         }
         return pids;
+    }
+
+    /// What makes a client of these servers.
+    ///
+    /// @param endpoints the routers or the control planes
+    public static KvasirClient.Builder client(List<String> endpoints) {
+        return KvasirClient.builder().endpoints(endpoints).timeout(CALL_PATIENCE);
     }
 
     public List<String> routers() {

@@ -36,7 +36,9 @@ record KvasirTarget(String name, KvasirServers servers, boolean direct, boolean 
     @Override
     public Store connect() {
         return KvasirStore.connect(
-                direct ? servers.controlPlanes() : servers.routers(), direct, tokens);
+                KvasirServers.client(direct ? servers.controlPlanes() : servers.routers()),
+                direct,
+                tokens);
     }
 
     @Override

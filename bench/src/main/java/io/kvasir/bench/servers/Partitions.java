@@ -30,7 +30,7 @@ final class Partitions {
     /// Halves partitions, the fullest first, as often as it takes. Returns when all have leaders.
     static void divide(KvasirServers servers, String table, int wanted)
             throws InterruptedException {
-        try (KvasirClient client = KvasirClient.builder().endpoints(servers.routers()).build()) {
+        try (KvasirClient client = KvasirServers.client(servers.routers()).build()) {
             new Partitions(client, table).divide(wanted);
         }
     }

@@ -2,6 +2,7 @@ package io.kvasir.bench.servers;
 
 import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
+import io.kvasir.client.KvasirClient;
 import java.util.List;
 
 /// A Kvasir that runs already: it is measured as it is, and neither started nor stopped.
@@ -31,7 +32,7 @@ public record RunningTarget(List<String> endpoints, boolean direct, boolean toke
 
     @Override
     public Store connect() {
-        return KvasirStore.connect(endpoints, direct, tokens);
+        return KvasirStore.connect(KvasirClient.builder().endpoints(endpoints), direct, tokens);
     }
 
     @Override

@@ -49,12 +49,10 @@ public final class KvasirStore implements Store {
         this.features = new FeatureTables(client);
     }
 
-    /// @param endpoints of routers
     /// @param direct the client routes itself
     /// @param tokens each write carries a token by which a retry is known
-    public static KvasirStore connect(List<String> endpoints, boolean direct, boolean tokens) {
-        KvasirClient.Builder builder = KvasirClient.builder().endpoints(endpoints);
-        builder = direct ? builder.direct() : builder;
+    public static KvasirStore connect(KvasirClient.Builder client, boolean direct, boolean tokens) {
+        KvasirClient.Builder builder = direct ? client.direct() : client;
         builder = tokens ? builder : builder.withoutTokens();
         return new KvasirStore(builder.build());
     }
