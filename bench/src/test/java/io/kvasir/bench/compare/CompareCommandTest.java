@@ -40,12 +40,13 @@ class CompareCommandTest {
                         "--targets=" + String.join(",", targets),
                         "--variant=two=-Xmx300m item-cache=1MB",
                         "--workload=transact-4",
-                        "--rate=50",
+                        "--rate=10",
                         "--concurrency=2",
                         "--seconds=3",
                         "--rounds=1",
                         "--warm-up=1",
-                        "--items=100",
+                        // Among fewer, transactions wait for each other's locks until they fail.
+                        "--items=1000",
                         "--partitions=2",
                         "--dir=" + folder,
                         "--picture=" + picture,
@@ -58,7 +59,7 @@ class CompareCommandTest {
                 .containsExactlyElementsOf(
                         targets.stream().map(target -> "transact-4 " + target).toList());
         for (Map<String, String> result : results) {
-            assertThat(result.get("errors")).isEqualTo("0");
+            assertThat(result).containsEntry("errors", "0");
             for (String figure : List.of("ops_per_s", "ops_per_server_cpu_s", "p50_ms", "p99_ms")) {
                 assertThat(Double.parseDouble(result.get(figure))).as(figure).isPositive();
             }
