@@ -39,8 +39,14 @@ public record Level(int value) implements Comparable<Level> {
     /// Tables and streams have resource policies.
     public static final Level RESOURCE_POLICIES = TOMBSTONES;
 
+    /// Tables have a change log, which backups and point-in-time recovery read.
+    public static final Level CHANGE_LOG = new Level(7);
+
+    /// Tables have replicas in other regions.
+    public static final Level GLOBAL_TABLES = CHANGE_LOG;
+
     /// The level that this build supports.
-    public static final Level OF_BUILD = TOMBSTONES;
+    public static final Level OF_BUILD = CHANGE_LOG;
 
     public Level {
         if (value < 1) {
