@@ -21,6 +21,8 @@
     <module>common/ratis-internals</module>
     <module>common/replication</module>
     <module>common/routing</module>
+    <module>common/archive</module>
+    <module>common/jobs</module>
     <module>tools/testkit</module>
     <module>node</module>
     <module>control-plane</module>
@@ -70,6 +72,8 @@
     <caffeine.version>3.3.1</caffeine.version>
     <pcollections.version>5.0.0</pcollections.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <zstd.version>1.5.7-28</zstd.version>
+    <tink.version>1.18.0</tink.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -99,6 +103,8 @@
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-ratis-internals</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-archive</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-jobs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-control-plane</artifactId><version>${project.version}</version></dependency>
@@ -119,9 +125,9 @@
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-bom</artifactId><version>${slf4j.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
-
-      <!-- Tests only: real clients and the service's own model. -->
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${awssdk.version}</version><type>pom</type><scope>import</scope></dependency>
+
+      <!-- Tests only: DynamoDB's API model. -->
       <dependency>
         <groupId>software.amazon.api.models</groupId>
         <artifactId>dynamodb</artifactId>
@@ -143,6 +149,8 @@
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
+      <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version></dependency>
       <dependency><groupId>org.jgrapht</groupId><artifactId>jgrapht-core</artifactId><version>1.5.2</version></dependency>
       <dependency>
         <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.7</version>

@@ -11,6 +11,7 @@
 
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-jobs</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-runtime</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-access</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
@@ -22,7 +23,6 @@
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>dynamodb</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>dynamodb-enhanced</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.api.models</groupId><artifactId>dynamodb</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.smithy</groupId><artifactId>smithy-model</artifactId><scope>test</scope></dependency>
   </dependencies>

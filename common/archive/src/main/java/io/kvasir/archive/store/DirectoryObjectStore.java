@@ -1,0 +1,201 @@
+package io.kvasir.archive.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+
+/// An object store with one file per object. It follows no symbolic link below its root.
+public final class DirectoryObjectStore implements ObjectStore {
+    /// Holds objects until they are complete.
+    private static final String INCOMING = ".incoming";
+
+    private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
+    private static final int WRITE_BYTES_MAX = 256 * 1024;
+
+    private final Path root;
+
+    /// @param root created by the first write
+    public DirectoryObjectStore(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public void put(String key, byte[] content) throws IOException {
+        Path target = resolve(ObjectKeys.check(key));
+        Path incoming = resolve(INCOMING);
+        Path temporary = incoming.resolve(UUID.randomUUID().toString());
+        try {
+            createDirectories(incoming);
+            deleteAbandoned(incoming);
+            try (FileChannel file =
+                    FileChannel.open(
+                            temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                OutputStream out = Channels.newOutputStream(file);
+                // The JDK keeps a direct buffer of the largest write's size for each thread.
+                for (int at = 0; at < content.length; at += WRITE_BYTES_MAX) {
+                    out.write(content, at, Math.min(WRITE_BYTES_MAX, content.length - at));
+                }
+                file.force(true);
+            }
+            createDirectories(parent(target));
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            sync(parent(target));
+        } catch (IOException e) {
+            var _ = temporary.toFile().delete();
+            throw new IOException(
+                    "cannot write "
+                            + target
+                            + ": "
+                            + (e instanceof AccessDeniedException
+                                    ? "permission denied"
+                                    : e.getMessage()),
+                    e);
+        }
+    }
+
+    @Override
+    public InputStream open(String key) throws IOException {
+        Path file = resolve(ObjectKeys.check(key));
+        if (attributes(file).filter(BasicFileAttributes::isRegularFile).isEmpty()) {
+            throw ObjectKeys.missing(key);
+        }
+        return Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    @Override
+    public List<Entry> list(String prefix) throws IOException {
+        List<Entry> entries = new ArrayList<>();
+        String directory = ObjectKeys.checkPrefix(prefix).substring(0, prefix.lastIndexOf('/') + 1);
+        collect(resolve(directory), prefix, entries);
+        entries.sort(Comparator.comparing(Entry::key));
+        return entries;
+    }
+
+    private void collect(Path directory, String prefix, List<Entry> entries) throws IOException {
+        for (Path child : children(directory)) {
+            String key = root.relativize(child).toString();
+            BasicFileAttributes file =
+                    key.startsWith(prefix) && !key.equals(INCOMING)
+                            ? attributes(child).orElse(null)
+                            : null;
+            if (file != null && file.isDirectory()) {
+                collect(child, prefix, entries);
+            } else if (file != null && file.isRegularFile()) {
+                entries.add(new Entry(key, file.size(), file.lastModifiedTime().toInstant()));
+                ObjectKeys.checkListing(prefix, entries.size());
+            }
+        }
+    }
+
+    /// Includes directories whose objects were all deleted: removing them would race with writers.
+    @Override
+    public List<String> directories(String prefix) throws IOException {
+        return children(resolve(ObjectKeys.checkPrefix(prefix))).stream()
+                .filter(child ->
+                        Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)
+                                && !child.endsWith(INCOMING))
+                .map(child -> String.valueOf(child.getFileName()))
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public void delete(String key) throws IOException {
+        Path file = resolve(ObjectKeys.check(key));
+        if (Files.deleteIfExists(file)) {
+            sync(parent(file));
+        }
+    }
+
+    private Path resolve(String key) throws IOException {
+        Path file = root.resolve(key);
+        for (Path step = file; !step.equals(root); step = parent(step)) {
+            if (Files.isSymbolicLink(step)) {
+                throw new AccessDeniedException(
+                        root.relativize(step).toString(),
+                        null,
+                        "symbolic links in an archive are not followed");
+            }
+        }
+        return file;
+    }
+
+    private static void deleteAbandoned(Path incoming) throws IOException {
+        Instant limit = Instant.now().minus(ABANDONED_AFTER);
+        for (Path file : children(incoming)) {
+            if (attributes(file)
+                    .filter(old ->
+                            old.isRegularFile()
+                                    && old.lastModifiedTime().toInstant().isBefore(limit))
+                    .isPresent()) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+
+    private static List<Path> children(Path directory) throws IOException {
+        try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {
+            List<Path> children = new ArrayList<>();
+            for (Path child : stream) {
+                children.add(child);
+                ObjectKeys.checkListing(directory.toString(), children.size());
+            }
+            return children;
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            return List.of();
+        }
+    }
+
+    private static Optional<BasicFileAttributes> attributes(Path file) throws IOException {
+        try {
+            return Optional.of(
+                    Files.readAttributes(
+                            file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static void createDirectories(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            createDirectories(parent(directory));
+            Files.createDirectories(directory);
+            sync(parent(directory));
+        }
+    }
+
+    private static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory)) {
+            channel.force(true);
+        }
+    }
+
+    private static Path parent(Path file) {
+        return Objects.requireNonNull(file.getParent());
+    }
+
+    @Override
+    public String toString() {
+        return "file:" + root;
+    }
+}

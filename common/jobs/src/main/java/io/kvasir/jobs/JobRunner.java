@@ -1,0 +1,135 @@
+package io.kvasir.jobs;
+
+import io.kvasir.model.error.RequestFailedException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A router's worker, which leases due jobs of the registered kinds, runs each on a virtual thread,
+/// and renews their leases.
+public final class JobRunner implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration RENEWAL = Duration.ofSeconds(3);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private record Kind(JobHandler handler, Semaphore slots) {}
+
+    private final Jobs jobs;
+    private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
+    private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
+    private final Semaphore wakeUps = new Semaphore(0);
+    private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("kvasir-job-", 0).factory());
+
+    public JobRunner(Jobs jobs) {
+        this.jobs = jobs;
+        jobs.onDue(wakeUps::release);
+    }
+
+    /// @param concurrencyMax the number of jobs of this kind that this router runs at a time
+    public void register(String kind, int concurrencyMax, JobHandler handler) {
+        kinds.put(kind, new Kind(handler, new Semaphore(concurrencyMax)));
+    }
+
+    public void start() {
+        threads.execute(this::poll);
+    }
+
+    /// The number of jobs that this router is running.
+    public int running() {
+        return leases.size();
+    }
+
+    private void poll() {
+        try {
+            while (!threads.isShutdown()) {
+                if (!kinds.isEmpty()) {
+                    logFailure("find due jobs", () -> jobs.due().forEach(this::offer));
+                }
+                var _ = wakeUps.tryAcquire(POLL.toMillis(), TimeUnit.MILLISECONDS);
+                wakeUps.drainPermits();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void offer(Job job) {
+        Kind kind = kinds.get(job.kind());
+        if (kind == null || !kind.slots.tryAcquire()) {
+            return;
+        }
+        threads.execute(() -> {
+            try {
+                logFailure(
+                        "run job " + job,
+                        () -> jobs.acquire(job).ifPresent(lease -> run(lease, kind.handler)));
+            } finally {
+                kind.slots.release();
+            }
+        });
+    }
+
+    private void run(Lease lease, JobHandler handler) {
+        Future<?> renewals = threads.submit(() -> renew(lease));
+        leases.add(lease);
+        try {
+            lease.run(handler);
+        } finally {
+            renewals.cancel(true);
+            leases.remove(lease);
+        }
+        // The job itself may be due before the next poll, or another may be waiting for its slot.
+        long delayMillis = lease.job().stored().getDueMillis() - jobs.now().toEpochMilli();
+        CompletableFuture.delayedExecutor(
+                        delayMillis < POLL.toMillis() ? Math.max(0, delayMillis) + 1 : 1,
+                        TimeUnit.MILLISECONDS,
+                        Runnable::run)
+                .execute(wakeUps::release);
+    }
+
+    private void renew(Lease lease) {
+        try {
+            while (true) {
+                Thread.sleep(RENEWAL);
+                logFailure("renew the lease on job " + lease.job(), lease::renew);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void logFailure(String action, Runnable step) {
+        try {
+            step.run();
+        } catch (RequestFailedException | LeaseLostException e) {
+            LOG.debug("Cannot {}: {}", action, e.getMessage());
+        } catch (RuntimeException e) {
+            if (!threads.isShutdown()) {
+                LOG.warn("Cannot {}", action, e);
+            }
+        }
+    }
+
+    /// Stops the handlers and releases their leases, so that other routers continue at once.
+    @Override
+    public void close() {
+        leases.forEach(Lease::stop);
+        threads.shutdownNow();
+        try {
+            var _ = threads.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.kvasir.jobs;
+
+import com.google.protobuf.Message;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.StoredJob;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+
+/// The jobs of a cluster. Methods block and fail like those of [JobStore].
+public final class Jobs {
+    static final int CONFLICTS_MAX = 20;
+
+    private final JobStore store;
+    private final InstantSource clock;
+    private volatile Runnable onDue = () -> {};
+
+    public Jobs(JobStore store, InstantSource clock) {
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /// Adds a job that is due at once.
+    ///
+    /// @return false if the job exists; it is then unchanged
+    public boolean create(String kind, String id, Message state) {
+        long now = clock.millis();
+        boolean isNew =
+                store.put(
+                        Job.revised(
+                                StoredJob.newBuilder()
+                                        .setKind(kind)
+                                        .setId(id)
+                                        .setState(state.toByteString())
+                                        .setCreatedMillis(now)
+                                        .setUpdatedMillis(now)
+                                        .setDueMillis(now)),
+                        "");
+        if (isNew) {
+            onDue.run();
+        }
+        return isNew;
+    }
+
+    public Optional<Job> get(String kind, String id) {
+        return store.get(kind, id);
+    }
+
+    /// The jobs of a kind whose ids start with a prefix, ordered by id.
+    public List<Job> list(String kind, String idPrefix) {
+        return store.list(kind, idPrefix);
+    }
+
+    /// Replaces a job's state atomically and runs the job again, even if it has ended. A handler
+    /// that is running can write no further checkpoint, and stops before the next one starts.
+    ///
+    /// @param change may be called more than once
+    /// @return the changed job; empty if it does not exist
+    public Optional<Job> update(String kind, String id, Function<Job, ? extends Message> change) {
+        for (int i = 0; i < CONFLICTS_MAX; i++) {
+            Optional<Job> seen = store.get(kind, id);
+            if (seen.isEmpty()) {
+                return seen;
+            }
+            StoredJob.Builder next =
+                    seen.get().stored().toBuilder()
+                            .setState(change.apply(seen.get()).toByteString())
+                            .clearFailed();
+            Job changed =
+                    Job.revised(
+                            next.getLease().isEmpty()
+                                    ? next.setDueMillis(clock.millis())
+                                    : next.setRevoked(true));
+            if (store.put(changed, seen.get().stored().getRevision())) {
+                onDue.run();
+                return Optional.of(changed);
+            }
+        }
+        throw contended(kind, id);
+    }
+
+    /// Removes a job, if it exists. A handler that is running can write no further checkpoint.
+    public void delete(String kind, String id) {
+        for (int i = 0; i < CONFLICTS_MAX; i++) {
+            if (store.get(kind, id).map(store::delete).orElse(true)) {
+                return;
+            }
+        }
+        throw contended(kind, id);
+    }
+
+    /// The jobs that can be acquired, those that have waited longest first.
+    public List<Job> due() {
+        return store.due(clock.instant()).stream()
+                .sorted(Comparator.comparingLong(job -> job.stored().getDueMillis()))
+                .toList();
+    }
+
+    /// Leases a job; empty if it is not due or has changed since it was read.
+    public Optional<Lease> acquire(Job job) {
+        Instant now = clock.instant();
+        Job leased =
+                Job.revised(
+                        job.stored().toBuilder()
+                                .setLease(UUID.randomUUID().toString())
+                                .clearRevoked()
+                                .setDueMillis(now.plus(Lease.DURATION).toEpochMilli()));
+        return job.isDueAt(now) && store.put(leased, job.stored().getRevision())
+                ? Optional.of(new Lease(store, clock, leased))
+                : Optional.empty();
+    }
+
+    public Instant now() {
+        return clock.instant();
+    }
+
+    void onDue(Runnable listener) {
+        onDue = listener;
+    }
+
+    static RequestFailedException contended(String kind, String id) {
+        return new RequestFailedException(
+                ErrorCode.REJECTED,
+                "job " + kind + " " + id + " is being changed concurrently; retry");
+    }
+}

@@ -1,0 +1,206 @@
+package io.kvasir.jobs;
+
+import com.google.common.base.Ascii;
+import com.google.protobuf.Message;
+import io.grpc.Deadline;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.StoredJob;
+import io.kvasir.routing.Caller;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The right to run a job for a limited time. Clocks decide only when another router takes over:
+/// checkpoints are conditional writes, so a former holder cannot record any. Thread-safe.
+public final class Lease {
+    public static final Duration DURATION = Duration.ofSeconds(15);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+    private static final long CLOCK_SKEW_MILLIS_MAX = 2000;
+    private static final long RETRY_MILLIS_MIN = 500;
+    private static final int RETRY_DOUBLINGS_MAX = 6;
+    private static final int ERROR_CHARS_MAX = 2000;
+
+    private final JobStore store;
+    private final InstantSource clock;
+    private final Job acquired;
+    private final long acquiredMillis;
+    private volatile Job job;
+    private volatile boolean isStopped;
+
+    Lease(JobStore store, InstantSource clock, Job job) {
+        this.store = store;
+        this.clock = clock;
+        this.acquired = job;
+        this.acquiredMillis = clock.millis();
+        this.job = job;
+    }
+
+    /// The job as of its last checkpoint.
+    public Job job() {
+        return job;
+    }
+
+    /// Makes no remote call unless the lease is about to expire.
+    ///
+    /// @throws LeaseLostException if the handler must stop
+    public void check() {
+        if (isStopped || millisLeft() <= 0) {
+            renew();
+        }
+    }
+
+    /// A caller for one request, whose deadline passes before another router can take the job.
+    public Caller caller() {
+        check();
+        return Caller.anonymous(job.kind(), Deadline.after(millisLeft(), TimeUnit.MILLISECONDS));
+    }
+
+    private long millisLeft() {
+        return job.stored().getDueMillis() - CLOCK_SKEW_MILLIS_MAX - clock.millis();
+    }
+
+    public void checkpoint(Message state) {
+        checkpoint(state, job.done(), job.total());
+    }
+
+    /// Records the state from which the job resumes, and extends the lease.
+    ///
+    /// @param total the expected final value of `done`; 0 if it is unknown
+    /// @throws LeaseLostException if the handler must stop
+    public void checkpoint(Message state, long done, long total) {
+        long now = clock.millis();
+        extend(next -> {
+            if (done > next.getDone()) {
+                next.clearError()
+                        .clearFailedAttempts()
+                        .setDonePerSecond(
+                                (done - acquired.done())
+                                        * 1000.0
+                                        / Math.max(1, now - acquiredMillis));
+            } else if (now - acquiredMillis > DURATION.toMillis()) {
+                next.clearError().clearFailedAttempts();
+            }
+            return next.setState(state.toByteString())
+                    .setUpdatedMillis(now)
+                    .setDone(done)
+                    .setTotal(total);
+        });
+    }
+
+    void renew() {
+        extend(next -> next);
+    }
+
+    /// Makes the handler's next call throw.
+    void stop() {
+        isStopped = true;
+    }
+
+    private synchronized void extend(UnaryOperator<StoredJob.Builder> change) {
+        if (isStopped
+                || !write(seen ->
+                        seen.stored().getRevoked()
+                                || put(
+                                        seen,
+                                        change.apply(seen.stored().toBuilder())
+                                                .setDueMillis(
+                                                        clock.millis() + DURATION.toMillis())))
+                || job.stored().getRevoked()) {
+            isStopped = true;
+            throw new LeaseLostException(job);
+        }
+    }
+
+    /// Runs a handler on this thread, records its result and releases the lease.
+    public void run(JobHandler handler) {
+        JobResult result;
+        String error = "";
+        try {
+            result = handler.run(this);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            long delayMillis = 0;
+            if (!isStopped) {
+                error = Objects.requireNonNullElse(e.getMessage(), e.toString());
+                delayMillis =
+                        RETRY_MILLIS_MIN
+                                << Math.min(job.stored().getFailedAttempts(), RETRY_DOUBLINGS_MAX);
+                boolean isExpected =
+                        e instanceof IOException
+                                || e instanceof UncheckedIOException
+                                || e instanceof RequestFailedException;
+                LOG.atWarn()
+                        .setCause(isExpected ? null : e)
+                        .log("Job {} is retried in {} ms: {}", job, delayMillis, error);
+            }
+            result = JobResult.again(Duration.ofMillis(delayMillis));
+        }
+        // An interrupt is meant for the handler, and would keep the lease from being released.
+        var _ = Thread.interrupted();
+        release(result, error);
+    }
+
+    private synchronized void release(JobResult result, String error) {
+        isStopped = true;
+        var _ =
+                write(seen -> {
+                    long now = clock.millis();
+                    StoredJob.Builder next =
+                            seen.stored().toBuilder()
+                                    .clearLease()
+                                    .clearRevoked()
+                                    .clearDueMillis()
+                                    .setUpdatedMillis(now)
+                                    .setError(shortened(error));
+                    next.setFailedAttempts(error.isEmpty() ? 0 : next.getFailedAttempts() + 1);
+                    return switch (seen.stored().getRevoked()
+                            ? JobResult.again(Duration.ZERO)
+                            : result) {
+                        case JobResult.Succeeded _ -> put(seen, next);
+                        case JobResult.Deleted _ -> store.delete(seen);
+                        case JobResult.Failed(String reason) ->
+                                put(seen, next.setFailed(true).setError(shortened(reason)));
+                        case JobResult.Again(Duration delay) ->
+                                put(seen, next.setDueMillis(now + delay.toMillis()));
+                    };
+                });
+    }
+
+    /// Repeats a conditional write while the stored job has this lease. A conflict alone does not
+    /// end the lease, because it can come from an earlier write whose outcome was unknown.
+    private boolean write(Predicate<Job> attempt) {
+        for (int i = 0; i < Jobs.CONFLICTS_MAX; i++) {
+            if (attempt.test(job)) {
+                return true;
+            }
+            Optional<Job> current = store.get(job.kind(), job.id());
+            if (current.isEmpty()
+                    || !current.get().stored().getLease().equals(acquired.stored().getLease())) {
+                return false;
+            }
+            job = current.get();
+        }
+        throw Jobs.contended(job.kind(), job.id());
+    }
+
+    private boolean put(Job seen, StoredJob.Builder next) {
+        Job revised = Job.revised(next);
+        boolean isWritten = store.put(revised, seen.stored().getRevision());
+        if (isWritten) {
+            job = revised;
+        }
+        return isWritten;
+    }
+
+    private static String shortened(String error) {
+        return Ascii.truncate(error, ERROR_CHARS_MAX, "...");
+    }
+}
