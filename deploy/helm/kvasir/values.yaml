@@ -40,6 +40,8 @@ users:
 controlPlane:
   # 3, or 1 for trials. It cannot change after the installation.
   replicas: 3
+  # With OnDelete, an upgrade restarts no pod: each gets the new values when you delete it.
+  updateStrategy: RollingUpdate
   heap: 512m
   resources:
     requests: {cpu: 250m, memory: 1Gi}
@@ -54,10 +56,11 @@ controlPlane:
   settings: {}
 
 nodes:
-  # To lower it, drain the nodes with the highest numbers and name them in `drained`: README.md.
+  # To lower it, name the nodes with the highest numbers in `drained`: README.md.
   replicas: 3
-  # Pods that an upgrade may remove, because `kvasir cluster status` shows no replica on them: [kvasir-node-3].
+  # Pods that an upgrade drains, one at a time, and then removes: [kvasir-node-3].
   drained: []
+  updateStrategy: RollingUpdate
   # Makes one node per machine a requirement instead of a preference.
   oneToAMachine: false
   # The memory limit must cover the heap, the block cache and 300 MB.
@@ -131,3 +134,8 @@ serviceMonitor:
 networkPolicy:
   enabled: true
   clients: []
+
+# Makes the API server reject a `kubectl scale`, `kubectl rollout restart` or `helm rollback` that could cost a quorum. Requires
+# Kubernetes 1.30, and permission to create a ValidatingAdmissionPolicy, which is cluster-wide.
+admissionPolicy:
+  enabled: false

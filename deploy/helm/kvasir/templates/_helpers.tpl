@@ -146,16 +146,33 @@ securityContext:
 {{- end }}
 {{- end }}
 
-{{/* A pod's persistent volume claim. */}}
-{{- define "kvasir.claim" -}}
-metadata:
-  name: data
-spec:
-  accessModes: [ReadWriteOnce]
-  {{- with .storageClass }}
-  storageClassName: {{ . }}
-  {{- end }}
-  resources: {requests: {storage: {{ .storage }}}}
+{{/* The specification of a pod that runs the "commands" in order, as a client of the routers. */}}
+{{- define "kvasir.commandPod" -}}
+restartPolicy: Never
+{{ include "kvasir.rights" . }}
+{{- with .root.Values.routers.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- range $i, $command := .commands }}
+{{- if eq (add1 $i) (len $.commands) }}
+containers:
+{{- else if eq $i 0 }}
+initContainers:
+{{- end }}
+  - name: {{ $.part }}{{ if $i }}-{{ $i }}{{ end }}
+    {{- include "kvasir.image" $ | nindent 4 }}
+    args: {{ concat $command (list (printf "--endpoint=%s:7400" $.root.Release.Name) "--timeout=60") | toJson }}
+    {{- with include "kvasir.secured" (list $ "env") }}
+    env:
+      {{- indent 6 . }}
+    {{- end }}
+    volumeMounts:
+      - {name: tmp, mountPath: /tmp}
+      {{- include "kvasir.secured" (list $ "mounts") | indent 6 }}
+{{- end }}
+volumes:
+  - {name: tmp, emptyDir: {}}
+  {{- include "kvasir.secured" (list . "volumes") | indent 2 }}
 {{- end }}
 
 {{/* A disruption budget that allows one voluntary eviction at a time. */}}

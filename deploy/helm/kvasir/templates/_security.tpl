@@ -56,7 +56,7 @@ directories, because Kubernetes does not update a `subPath`.
   {{- if $callsWithTls }}
 - {name: KVASIR_ENDPOINT_AUTHORITY, value: /run/kvasir/tls/ca.crt}
   {{- end }}
-  {{- with $secret := has $part.part (list "router" "test") | ternary $security.command $part.credentials }}
+  {{- with $secret := has $part.part (list "router" "test" "drain") | ternary $security.command $part.credentials }}
     {{- if not $callsWithTls }}
       {{- fail (printf "the credentials in the secret %s are sent only over TLS: set tls.mode or tls.clientMode" $secret) }}
     {{- end }}

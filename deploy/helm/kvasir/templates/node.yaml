@@ -1,5 +1,5 @@
 {{- /* In a rolling update or a machine drain, the next node stops only once this one's replicas have caught up. */}}
-{{- $part := dict "root" $ "part" "node" "http" 7602 "values" .Values.nodes "ready" "/readyz/replicas" }}
+{{- $part := dict "root" $ "part" "node" "http" 7602 "key" "nodes" "pod" "kvasir.nodePod" "values" .Values.nodes "ready" "/readyz/replicas" }}
 {{- $_ := set $part "ports" (dict "storage" 7600 "raft" 7601 "http" 7602) }}
 {{- /* No partition could ever be created. */}}
 {{- $settings := .Values.controlPlane.settings }}
@@ -9,48 +9,36 @@
 {{- end }}
 {{ include "kvasir.budget" $part }}
 {{- include "kvasir.podServices" $part }}
----
-apiVersion: apps/v1
-kind: StatefulSet
+{{ include "kvasir.statefulSet" $part }}
+
+{{- define "kvasir.nodePod" -}}
 metadata:
-  name: {{ include "kvasir.name" $part }}
-  labels:
-    {{- include "kvasir.labels" $part | nindent 4 }}
+  {{- include "kvasir.podMetadata" . | nindent 2 }}
 spec:
-  replicas: {{ .Values.nodes.replicas }}
-  podManagementPolicy: Parallel
-  selector:
-    matchLabels:
-      {{- include "kvasir.selector" $part | nindent 6 }}
-  template:
-    metadata:
-      {{- include "kvasir.podMetadata" $part | nindent 6 }}
-    spec:
-      {{- include "kvasir.pod" $part | nindent 6 }}
-      # Time to transfer leadership and flush.
-      terminationGracePeriodSeconds: 60
-      containers:
-        - {{- include "kvasir.container" $part | nindent 10 }}
-          args:
-            - node
-            - --id=$(POD_NAME)
-            - --host=$(POD_NAME){{ include "kvasir.domain" $part }}
-            - --bind=0.0.0.0
-            - --data=/var/lib/kvasir/node
-            - --control-planes={{ include "kvasir.controlPlanes" (dict "root" $) }}
-            - --zone=$(ZONE)
-            {{- include "kvasir.secured" (list $part "args") | indent 12 }}
-            {{- include "kvasir.flags" $part.values.settings | nindent 12 }}
-          ports:
-            - {name: storage, containerPort: 7600}
-            - {name: raft, containerPort: 7601}
-            - {name: http, containerPort: 7602}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/kvasir}
-            - {name: tmp, mountPath: /tmp}
-            {{- include "kvasir.secured" (list $part "mounts") | indent 12 }}
-      volumes:
-        - {name: tmp, emptyDir: {}}
-        {{- include "kvasir.secured" (list $part "volumes") | indent 8 }}
-  volumeClaimTemplates:
-    - {{- include "kvasir.claim" .Values.nodes | nindent 6 }}
+  {{- include "kvasir.pod" . | nindent 2 }}
+  # Time to transfer leadership and flush.
+  terminationGracePeriodSeconds: 60
+  containers:
+    - {{- include "kvasir.container" . | nindent 6 }}
+      args:
+        - node
+        - --id=$(POD_NAME)
+        - --host=$(POD_NAME){{ include "kvasir.domain" . }}
+        - --bind=0.0.0.0
+        - --data=/var/lib/kvasir/node
+        - --control-planes={{ include "kvasir.controlPlanes" (dict "root" .root) }}
+        - --zone=$(ZONE)
+        {{- include "kvasir.secured" (list . "args") | indent 8 }}
+        {{- include "kvasir.flags" .values.settings | nindent 8 }}
+      ports:
+        - {name: storage, containerPort: 7600}
+        - {name: raft, containerPort: 7601}
+        - {name: http, containerPort: 7602}
+      volumeMounts:
+        - {name: data, mountPath: /var/lib/kvasir}
+        - {name: tmp, mountPath: /tmp}
+        {{- include "kvasir.secured" (list . "mounts") | indent 8 }}
+  volumes:
+    - {name: tmp, emptyDir: {}}
+    {{- include "kvasir.secured" (list . "volumes") | indent 4 }}
+{{- end }}

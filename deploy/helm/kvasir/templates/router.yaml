@@ -25,10 +25,21 @@ metadata:
   name: {{ include "kvasir.name" $part }}
   labels:
     {{- include "kvasir.labels" $part | nindent 4 }}
-spec:
-  {{- if not .Values.routers.autoscaling.enabled }}
-  replicas: {{ .Values.routers.replicas }}
+  {{- /* Removing `replicas` resets it to 1. Once a release has had the field, autoscaling keeps it, with the current number. */}}
+  {{- $deployed := dict }}
+  {{- if and .Release.IsUpgrade .Values.routers.autoscaling.enabled }}
+    {{- $deployed = lookup "apps/v1" "Deployment" .Release.Namespace (include "kvasir.name" $part) }}
   {{- end }}
+{{- if not .Values.routers.autoscaling.enabled }}
+spec:
+  replicas: {{ .Values.routers.replicas }}
+{{- else if and $deployed (not (dig "metadata" "annotations" "kvasir.io/replicas" "" $deployed)) }}
+spec:
+  replicas: {{ $deployed.spec.replicas | default .Values.routers.autoscaling.minReplicas }}
+{{- else }}
+  annotations: {kvasir.io/replicas: unset}
+spec:
+{{- end }}
   selector:
     matchLabels:
       {{- include "kvasir.selector" $part | nindent 6 }}

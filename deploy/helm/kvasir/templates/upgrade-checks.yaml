@@ -1,5 +1,5 @@
 {{- /*
-Rejects values that would cost a running release its data or its quorum. Renders nothing.
+Rejects values that would cost a running release its data or its quorum, and drains the nodes that an upgrade removes.
 Only upgrades query the cluster. In a client-side dry run `lookup` finds no objects, and these checks pass.
 */}}
 {{- if .Release.IsUpgrade }}
@@ -42,7 +42,7 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
 {{- end }}
 
 {{- /* Raft logs record the members and their addresses. */}}
-{{- $migrate := "install a second release with it, copy each table with `kvasir export` and `kvasir import`, and switch the clients over. If this release has no data yet, uninstall it, delete its volume claims and install it again" }}
+{{- $migrate := "install a second release with it, restore a backup into it, and switch the clients over. If this release has no data yet, uninstall it, delete its volume claims and install it again" }}
 {{- if and $controlPlanes (ne $controlPlanes (int .Values.controlPlane.replicas)) }}
   {{- fail (printf "controlPlane.replicas cannot change from %d to %d: that rewrites the peers of the control plane's Raft group, which can lose its quorum or split in two. Keep controlPlane.replicas=%d. To use another value, %s." $controlPlanes (int .Values.controlPlane.replicas) $controlPlanes $migrate) }}
 {{- end }}
@@ -80,7 +80,7 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
   {{- end }}
   {{- $factor := index .Values.controlPlane.settings "replication-factor" | default 3 | int }}
   {{- $kvasir := printf "kubectl -n %s exec deploy/%s-router -- kvasir" $namespace .Release.Name }}
-  {{- $steps := "To remove nodes safely: 1. Run `%[1]s node drain NODE` for each node that goes. 2. Wait until `%[1]s cluster status` shows no replica on them. 3. Upgrade with `--set nodes.replicas=%[2]d --set 'nodes.drained={%[3]s}'`. 4. Run `%[1]s node remove NODE` for each" }}
+  {{- $steps := "Upgrade with `--set nodes.replicas=%[2]d --set 'nodes.drained={%[3]s}' --timeout 2h`, which first drains these nodes, one at a time. Then run `%[1]s node remove NODE` for each" }}
   {{- if lt $replicas $factor }}
     {{- $possible := printf "Keep nodes.replicas=%d" $nodes }}
     {{- if lt $factor $nodes }}
@@ -91,5 +91,26 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
   {{- if $undrained }}
     {{- fail (printf "nodes.replicas cannot go from %d to %d yet: that terminates %s, which may hold data. %s." $nodes $replicas (join ", " $undrained) (printf $steps $kvasir $replicas (join "," $removed))) }}
   {{- end }}
+  {{- $security := include "kvasir.security" . | fromJson }}
+  {{- if and $security.users (not $security.command) }}
+    {{- fail "Draining nodes needs an administrator's credentials: set users.commandSecret." }}
+  {{- end }}
+  {{- $commands := list }}
+  {{- range reverse $removed }}
+    {{- $commands = append $commands (list "node" "drain" . "--wait") }}
+  {{- end }}
+  {{- $part := dict "root" $ "part" "drain" "commands" $commands }}
+# Helm changes nothing else until this pod has succeeded.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ include "kvasir.name" $part }}
+  labels:
+    {{- include "kvasir.labels" $part | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  {{- include "kvasir.commandPod" $part | nindent 2 }}
 {{- end }}
 {{- end }}

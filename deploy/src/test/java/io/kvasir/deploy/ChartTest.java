@@ -168,6 +168,9 @@ class ChartTest {
         "tls.clientMode, require, tls.routerSecret",
         "users.commandSecret, admin, only over TLS",
         "nodes.replicas, 2, replication-factor",
+        "nodes.heap, 8g, raise the limit to 9516Mi",
+        "routers.resources.limits.memory, 1G, routers.heap is 1g",
+        "controlPlane.resources.limits.memory, 0.5Gi, controlPlane.heap is 512m",
         "routers.ingress.enabled, true, routers.ingress.host"
     })
     void whatCannotBeIsRefusedByName(String value, String given, String named) {

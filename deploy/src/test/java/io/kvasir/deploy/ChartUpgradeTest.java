@@ -72,7 +72,7 @@ class ChartUpgradeTest {
         assertRejected(
                 "image: {tag: next}",
                 "nodes.replicas cannot go from 5 to 3",
-                "kubectl -n data exec deploy/kv-router -- kvasir node drain",
+                "kubectl -n data exec deploy/kv-router -- kvasir node remove",
                 "--set nodes.replicas=3 --set 'nodes.drained={kv-node-3,kv-node-4}'");
         assertRejected("nodes: {replicas: 3, drained: [kv-node-4]}", "terminates kv-node-3, which");
         assertAccepted("nodes: {replicas: 3, drained: [kv-node-3, kv-node-4]}");
