@@ -25,6 +25,7 @@ missing=()
 command -v xz >/dev/null || missing+=(xz-utils)
 command -v node >/dev/null || missing+=(nodejs)
 command -v npm >/dev/null || missing+=(npm)
+command -v prometheus >/dev/null && command -v promtool >/dev/null || missing+=(prometheus)
 command -v aws >/dev/null || missing+=(awscli)
 if ! command -v protoc >/dev/null || ! /usr/bin/python3 -c 'import grpc, google.protobuf' 2>/dev/null; then
   missing+=(python3-grpcio python3-protobuf protobuf-compiler)
@@ -33,17 +34,26 @@ command -v chromium >/dev/null || command -v chromium-browser >/dev/null || comm
 ls /usr/lib/*/faketime/libfaketime.so.1 >/dev/null 2>&1 || missing+=(libfaketime)
 [ "${#missing[@]}" -eq 0 ] || install "${missing[@]}" || echo "The tests that need these programs will be skipped." >&2
 
-# OpenTofu and its AWS provider (300 MB) come from conda-forge, and are kept in the user's cache.
-opentofu=${XDG_CACHE_HOME:-$HOME/.cache}/kvasir/opentofu-1.11.5-aws-6.46.0
-if [ ! -e "$opentofu/.installed" ] && command -v micromamba >/dev/null; then
-  rm -rf "$opentofu"
-  micromamba create -y -q -p "$opentofu" -c conda-forge opentofu=1.11.5 terraform-provider-aws=6.46.0 && touch "$opentofu/.installed"
-fi
-if [ -e "$opentofu/.installed" ]; then
-  export PATH="$PATH:$opentofu/bin"
-else
-  echo "OpenTofu could not be installed with micromamba. Its test will be skipped, unless the PATH has it." >&2
-fi
+# Installs conda-forge packages into a directory of the user's cache, and adds it to the PATH: from_conda DIRECTORY NAME=VERSION...
+from_conda() {
+  local directory=${XDG_CACHE_HOME:-$HOME/.cache}/kvasir/$1 package
+  shift
+  for package; do
+    compgen -G "$directory/conda-meta/${package/=/-}-*.json" >/dev/null || rm -f "$directory/.installed"
+  done
+  if [ ! -e "$directory/.installed" ] && command -v micromamba >/dev/null; then
+    rm -rf "$directory"
+    micromamba create -y -q -p "$directory" -c conda-forge "$@" && touch "$directory/.installed"
+  fi
+  if [ -e "$directory/.installed" ]; then
+    export PATH="$PATH:$directory/bin"
+  else
+    echo "micromamba could not install $*. Their tests will be skipped, unless the PATH has these programs." >&2
+  fi
+}
+from_conda opentofu-1.11.5-aws-6.46.0 opentofu=1.11.5 terraform-provider-aws=6.46.0
+from_conda seaweedfs seaweedfs=4.18
+from_conda kubernetes kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=3.19.0 etcd=3.4.16
 
 # Network and disk faults need root.
 if [ "$(id -u)" -eq 0 ]; then
