@@ -33,7 +33,15 @@ public enum Safeguard {
     /// A cache drops the replies that a reported change affects.
     CACHE_INVALIDATION,
     /// A cache stores a reply under the token that it took before the read.
-    CACHE_TOKEN;
+    CACHE_TOKEN,
+    /// A cut of the change log stays below the transactions that hold locks.
+    CUT_LOCKS,
+    /// A global table keeps a tombstone until every region has all writes up to its version.
+    TOMBSTONE_RETENTION,
+    /// A late replicated write is dropped if its key's tombstone may have been removed.
+    SETTLED_CHECK,
+    /// A replicated write takes effect only in the generation in which it was sent.
+    REGION_FENCE;
 
     private static final String PROPERTY = "kvasir.unsafe.";
 

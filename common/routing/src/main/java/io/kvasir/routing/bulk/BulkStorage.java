@@ -1,0 +1,46 @@
+package io.kvasir.routing.bulk;
+
+import io.grpc.Deadline;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.proto.internal.v1.LoadOutcome;
+import java.util.List;
+
+/// Bulk access to a table by ranges of global keys, whatever the table's state and outside its
+/// throughput limits. A range must lie within one table.
+///
+/// Calls block, follow splits, merges and leader changes, retry until their deadline, and then
+/// throw a `RequestFailedException`. All are safe to repeat.
+public interface BulkStorage {
+    /// Cuts the change log, waiting for the transactions that hold locks in the range. Every write
+    /// acknowledged before the call has a commit version up to the highest `present`.
+    ///
+    /// @param closedMin a lower bound for each `closed`, at most a minute ahead; 0 for none
+    /// @param rulesVersionMin waits until the partitions have applied this version of the table's
+    ///   rules; with 0, only until they have a log
+    /// @return cuts that tile the range, in key order
+    List<Cut> cut(KeyRange range, long closedMin, long rulesVersionMin, Deadline deadline);
+
+    /// Reads about 1 MB of the log from the partition that holds the start of the range. Fails with
+    /// `TRIMMED` if the log was trimmed, or was off, at any time after the position.
+    LogPage readLog(LogRead read, Deadline deadline);
+
+    /// Reads about 1 MB of items from the start of a range, including expired ones. The read is
+    /// strongly consistent but ignores locks, so it can miss a transaction that no cut has closed.
+    ///
+    /// @param above only records with higher versions are returned
+    /// @param tombstones whether to include the deleted keys of a global table
+    ScanPage scan(KeyRange range, long above, boolean tombstones, Deadline deadline);
+
+    /// Puts items into a table that is being filled; they get new versions. The caller validates
+    /// them. The last record of a key wins, and an item that does not fit an index is left out of
+    /// it. Fails with `PRECONDITION_FAILED` once the filling has ended.
+    void fill(List<ItemRecord> records, Deadline deadline);
+
+    /// Applies writes of other regions, each unless its key has a later one. Waits for locked
+    /// items, for versions more than a second ahead, and for the table's rules to have this
+    /// generation.
+    ///
+    /// @return one outcome for each record
+    List<LoadOutcome> replicate(long generation, List<ItemRecord> records, Deadline deadline);
+}
