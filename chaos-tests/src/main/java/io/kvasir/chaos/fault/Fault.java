@@ -7,6 +7,11 @@ import java.time.Duration;
 /// @param target a description of the targets
 /// @param lasts the time from injection to healing
 record Fault(String target, Duration lasts, Act inject, Act heal) {
+    /// Joins the details that are not empty.
+    static String details(String first, String second) {
+        return first.isEmpty() || second.isEmpty() ? first + second : first + "; " + second;
+    }
+
     /// An action on the cluster.
     @FunctionalInterface
     interface Act {

@@ -220,8 +220,7 @@ public final class FaultDriver {
             failure = Optional.of("injection: " + e);
         } finally {
             try {
-                String more = fault.heal().run();
-                detail = detail.isEmpty() || more.isEmpty() ? detail + more : detail + "; " + more;
+                detail = Fault.details(detail, fault.heal().run());
             } catch (Exception e) {
                 failure = Optional.of("healing: " + e);
             }

@@ -81,7 +81,8 @@ final class MachineFaults {
                 () -> {
                     node.stop(STOP_TIMEOUT);
                     FakeClock.drift(node, speed);
-                    return ProcessFaults.started(List.of(node)) + speed + " times as fast";
+                    return Fault.details(
+                            ProcessFaults.started(List.of(node)), speed + " times as fast");
                 },
                 () -> rightAgain(node));
     }
@@ -101,7 +102,7 @@ final class MachineFaults {
                 () -> {
                     String ended = node.isRunning() ? "" : "the node had exited by itself";
                     disks.free(node);
-                    return ProcessFaults.started(List.of(node)) + ended;
+                    return Fault.details(ProcessFaults.started(List.of(node)), ended);
                 });
     }
 
@@ -180,9 +181,10 @@ final class MachineFaults {
                     nodes.forEach(ServerProcess::excuse);
                     String revived = ProcessFaults.started(nodes);
                     awaitService(nodes);
-                    return revived
-                            + "%d exited by themselves, %d files were not written"
-                                    .formatted(ended, lost);
+                    return Fault.details(
+                            "%d nodes exited by themselves, %d files were not written"
+                                    .formatted(ended, lost),
+                            revived);
                 },
                 () -> {
                     cutPower(disks, nodes);
@@ -233,6 +235,7 @@ final class MachineFaults {
             node.excuse();
             disks.remount(node);
         }
-        return ProcessFaults.started(nodes) + (ended ? "" : "it had not exited by itself");
+        return Fault.details(
+                ProcessFaults.started(nodes), ended ? "" : "it had not exited by itself");
     }
 }
