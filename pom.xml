@@ -73,7 +73,6 @@
     <pcollections.version>5.0.0</pcollections.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <zstd.version>1.5.7-28</zstd.version>
-    <tink.version>1.18.0</tink.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -150,7 +149,6 @@
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
-      <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version></dependency>
       <dependency><groupId>org.jgrapht</groupId><artifactId>jgrapht-core</artifactId><version>1.5.2</version></dependency>
       <dependency>
         <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.7</version>

@@ -1,9 +1,9 @@
 package io.kvasir.cli.transfer;
 
+import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.cli.json.JsonFormat;
 import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.OpenedSource;
-import io.kvasir.cli.transfer.source.SourceRecord;
 import io.kvasir.client.BatchWrite;
 import io.kvasir.client.BatchWriteResult;
 import io.kvasir.client.InvalidRequestException;

@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A router's worker, which leases due jobs of the registered kinds, runs each on a virtual thread,
-/// and renews their leases.
+/// and renews their leases. It interrupts a handler that has lost its lease.
 public final class JobRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final Duration RENEWAL = Duration.ofSeconds(3);
+    private static final Duration RENEWAL = Duration.ofSeconds(2);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private record Kind(JobHandler handler, Semaphore slots) {}
@@ -81,7 +81,8 @@ public final class JobRunner implements AutoCloseable {
     }
 
     private void run(Lease lease, JobHandler handler) {
-        Future<?> renewals = threads.submit(() -> renew(lease));
+        Thread worker = Thread.currentThread();
+        Future<?> renewals = threads.submit(() -> renew(lease, worker));
         leases.add(lease);
         try {
             lease.run(handler);
@@ -98,12 +99,13 @@ public final class JobRunner implements AutoCloseable {
                 .execute(wakeUps::release);
     }
 
-    private void renew(Lease lease) {
+    private void renew(Lease lease, Thread worker) {
         try {
-            while (true) {
+            while (!lease.isStopped()) {
                 Thread.sleep(RENEWAL);
                 logFailure("renew the lease on job " + lease.job(), lease::renew);
             }
+            worker.interrupt();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// The right to run a job for a limited time. Clocks decide only when another router takes over:
 /// checkpoints are conditional writes, so a former holder cannot record any. Thread-safe.
 public final class Lease {
-    public static final Duration DURATION = Duration.ofSeconds(15);
+    public static final Duration DURATION = Duration.ofSeconds(12);
 
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
     private static final long CLOCK_SKEW_MILLIS_MAX = 2000;
@@ -103,6 +103,10 @@ public final class Lease {
     /// Makes the handler's next call throw.
     void stop() {
         isStopped = true;
+    }
+
+    boolean isStopped() {
+        return isStopped;
     }
 
     private synchronized void extend(UnaryOperator<StoredJob.Builder> change) {

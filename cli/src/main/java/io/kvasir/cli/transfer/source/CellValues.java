@@ -1,12 +1,13 @@
 package io.kvasir.cli.transfer.source;
 
+import io.kvasir.archive.text.Dialect;
+import io.kvasir.archive.text.TableRows.Cell;
 import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.transfer.csv.Cells;
 import io.kvasir.cli.transfer.csv.ColumnType;
 import io.kvasir.cli.transfer.source.ImportSource.Format;
 import io.kvasir.cli.transfer.source.TableLayout.Column;
-import io.kvasir.cli.transfer.source.TableRows.Cell;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.BrokenText;

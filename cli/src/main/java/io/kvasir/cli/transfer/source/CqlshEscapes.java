@@ -1,6 +1,6 @@
 package io.kvasir.cli.transfer.source;
 
-import io.kvasir.cli.transfer.source.TableRows.Cell;
+import io.kvasir.archive.text.TableRows.Cell;
 import java.util.HexFormat;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.kvasir.cli.transfer.source;
 
+import io.kvasir.archive.text.TextEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,6 @@
 package io.kvasir.cli.transfer.source;
 
+import io.kvasir.archive.text.Dialect;
 import io.kvasir.cli.transfer.csv.ColumnType;
 import io.kvasir.client.TableIndex;
 import io.kvasir.model.error.InvalidArgumentException;

@@ -1,6 +1,9 @@
 package io.kvasir.cli.transfer.source;
 
-import io.kvasir.cli.transfer.source.TextLines.TextLine;
+import io.kvasir.archive.text.RecordSource;
+import io.kvasir.archive.text.SourceRecord;
+import io.kvasir.archive.text.TextLines;
+import io.kvasir.archive.text.TextLines.TextLine;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.List;

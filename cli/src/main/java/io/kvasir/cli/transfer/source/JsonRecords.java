@@ -2,6 +2,8 @@ package io.kvasir.cli.transfer.source;
 
 import static java.util.Objects.requireNonNull;
 
+import io.kvasir.archive.text.SourceRecord;
+import io.kvasir.archive.text.TextEncoding;
 import io.kvasir.cli.json.JsonFormat;
 import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.ImportSource.Format;

@@ -1,5 +1,8 @@
 package io.kvasir.cli.transfer.source;
 
+import io.kvasir.archive.text.RecordSource;
+import io.kvasir.archive.text.SourceRecord;
+import io.kvasir.archive.text.TextEncoding;
 import io.kvasir.cli.transfer.source.FormatDetector.Detected;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema;

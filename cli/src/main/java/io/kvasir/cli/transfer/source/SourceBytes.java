@@ -1,5 +1,6 @@
 package io.kvasir.cli.transfer.source;
 
+import io.kvasir.archive.text.StrictGzipStream;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;

@@ -1,9 +1,14 @@
 package io.kvasir.cli.transfer.source;
 
+import io.kvasir.archive.text.Dialect;
+import io.kvasir.archive.text.RecordSource;
+import io.kvasir.archive.text.SourceRecord;
+import io.kvasir.archive.text.TableRows;
+import io.kvasir.archive.text.TableRows.Cell;
+import io.kvasir.archive.text.TableRows.Row;
+import io.kvasir.archive.text.TextEncoding;
 import io.kvasir.cli.transfer.csv.ColumnType;
 import io.kvasir.cli.transfer.source.TableLayout.Column;
-import io.kvasir.cli.transfer.source.TableRows.Cell;
-import io.kvasir.cli.transfer.source.TableRows.Row;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;

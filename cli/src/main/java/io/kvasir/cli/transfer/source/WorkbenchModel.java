@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.kvasir.archive.text.TextEncoding;
 import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.ImportSource.Format;
 import io.kvasir.cli.transfer.source.WorkbenchTable.Sample;

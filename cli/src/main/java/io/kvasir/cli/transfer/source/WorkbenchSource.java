@@ -1,5 +1,7 @@
 package io.kvasir.cli.transfer.source;
 
+import io.kvasir.archive.text.RecordSource;
+import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.cli.transfer.source.WorkbenchTable.Sample;
 import io.kvasir.client.TableIndex;
 import io.kvasir.model.key.KeySchema;

@@ -3,11 +3,11 @@ package io.kvasir.cli.transfer.csv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.cli.json.JsonFormat;
 import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.ImportSource;
 import io.kvasir.cli.transfer.source.OpenedSource;
-import io.kvasir.cli.transfer.source.SourceRecord;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;

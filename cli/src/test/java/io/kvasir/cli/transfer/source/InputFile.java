@@ -1,5 +1,6 @@
 package io.kvasir.cli.transfer.source;
 
+import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.cli.transfer.source.ImportSource.Format;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;

@@ -4,6 +4,8 @@ import static io.kvasir.cli.transfer.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.archive.text.SourceRecord;
+import io.kvasir.archive.text.TextLines;
 import io.kvasir.cli.transfer.source.InputFile.Read;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;

@@ -4,6 +4,7 @@ import static io.kvasir.cli.transfer.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.cli.json.JsonFormat;
 import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.InputFile.Read;

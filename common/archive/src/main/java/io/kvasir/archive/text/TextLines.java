@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.archive.text;
 
 import java.io.IOException;
 import java.io.Reader;
@@ -6,29 +6,35 @@ import java.util.Optional;
 
 /// A reader of numbered lines that end in LF, CRLF or CR. Line length is bounded, so that a binary
 /// file cannot exhaust memory.
-final class TextLines {
+public final class TextLines {
     /// Enough for a 400 KB item with every character escaped and every value typed.
-    static final int LINE_CHARS_MAX = 16 * 1024 * 1024;
+    public static final int LINE_CHARS_MAX = 16 * 1024 * 1024;
 
     private static final int BUFFER_CHARS = 64 * 1024;
 
     /// @param number from 1
     /// @param text without the line break; empty if the line was too long
-    record TextLine(long number, String text, boolean isTooLong) {}
+    public record TextLine(long number, String text, boolean isTooLong) {}
 
     private final Reader input;
+    private final int charsMax;
     private final char[] buffer = new char[BUFFER_CHARS];
     private int at;
     private int filled;
     private long lines;
     private boolean afterCarriageReturn;
 
-    TextLines(Reader input) {
+    public TextLines(Reader input) {
+        this(input, LINE_CHARS_MAX);
+    }
+
+    public TextLines(Reader input, int charsMax) {
+        this.charsMax = charsMax;
         this.input = input;
     }
 
     /// The next line; empty at the end.
-    Optional<TextLine> next() throws IOException {
+    public Optional<TextLine> next() throws IOException {
         if (afterCarriageReturn && fill() && buffer[at] == '\n') {
             at++;
         }
@@ -43,7 +49,7 @@ final class TextLines {
             while (at < filled && buffer[at] != '\n' && buffer[at] != '\r') {
                 at++;
             }
-            tooLong |= line.length() + at - start > LINE_CHARS_MAX;
+            tooLong |= line.length() + at - start > charsMax;
             if (tooLong) {
                 line.setLength(0);
             } else {

@@ -1,6 +1,5 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.archive.text;
 
-import io.kvasir.cli.transfer.csv.Cells;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
@@ -10,24 +9,30 @@ import java.util.stream.Collectors;
 
 /// A tokenizer of delimited text: RFC 4180 quoting, or the backslash escapes of a database. It
 /// keeps whitespace and reports which cells were quoted. A misplaced quote fails only its own row.
-final class TableRows {
+public final class TableRows {
+    /// The part of a fault that applies only to the import command.
+    public static final String CQLSH_HINT = ", or pass --format cqlsh if it is written as \\\"";
+
     private static final int BUFFER_CHARS = 64 * 1024;
     private static final int END = -1;
 
     /// @param text without its quotes; backslash escapes are still in it
     /// @param isPadded whether whitespace surrounds the text or, if it is quoted, the quotes
-    record Cell(String text, boolean isQuoted, boolean isPadded) {}
+    public record Cell(String text, boolean isQuoted, boolean isPadded) {}
 
     /// @param line on which it begins, from 1
     /// @param fault why it is malformed; empty if it is not
-    record Row(long line, List<Cell> cells, Optional<String> fault) {
-        long filled() {
+    public record Row(long line, List<Cell> cells, Optional<String> fault) {
+        public long filled() {
             return cells.stream().filter(cell -> !cell.text().isBlank()).count();
         }
 
-        String written(char separator) {
+        public String written(char separator) {
             return cells.stream()
-                    .map(cell -> cell.isQuoted() ? Cells.quoted(cell.text()) : cell.text())
+                    .map(cell ->
+                            cell.isQuoted()
+                                    ? '"' + cell.text().replace("\"", "\"\"") + '"'
+                                    : cell.text())
                     .collect(Collectors.joining(String.valueOf(separator)));
         }
     }
@@ -35,6 +40,7 @@ final class TableRows {
     private final Reader input;
     private final char separator;
     private final Dialect dialect;
+    private final int charsMax;
     private final char[] buffer = new char[BUFFER_CHARS];
     private final StringBuilder text = new StringBuilder();
     private int at;
@@ -45,7 +51,12 @@ final class TableRows {
     private long rowChars;
     private Optional<String> fault = Optional.empty();
 
-    TableRows(Reader input, char separator, Dialect dialect) {
+    public TableRows(Reader input, char separator, Dialect dialect) {
+        this(input, separator, dialect, TextLines.LINE_CHARS_MAX);
+    }
+
+    public TableRows(Reader input, char separator, Dialect dialect, int charsMax) {
+        this.charsMax = charsMax;
         this.input = input;
         this.separator = separator;
         this.dialect = dialect;
@@ -55,7 +66,7 @@ final class TableRows {
     /// separators: from a database, they are records.
     ///
     /// @throws IOException if a quote stays open for longer than any item can be
-    Optional<Row> next() throws IOException {
+    public Optional<Row> next() throws IOException {
         while (peek() != END) {
             Row row = row();
             if (row.fault().isPresent()
@@ -80,11 +91,7 @@ final class TableRows {
             }
         } while (read() == separator);
         if (isTooLong()) {
-            fault =
-                    Optional.of(
-                            "the record is longer than "
-                                    + TextLines.LINE_CHARS_MAX
-                                    + " characters");
+            fault = Optional.of("the record is longer than " + charsMax + " characters");
         }
         return new Row(rowLine, cells, fault);
     }
@@ -107,7 +114,8 @@ final class TableRows {
             fault =
                     Optional.of(
                             "unexpected text after a closing quote; double any quote"
-                                    + " inside a quoted cell, or pass --format cqlsh if it is written as \\\"");
+                                    + " inside a quoted cell"
+                                    + CQLSH_HINT);
             readToCellEnd();
         }
         return new Cell(text.toString(), true, isPadded);
@@ -126,7 +134,7 @@ final class TableRows {
             if (isTooLong()) {
                 throw new IOException(
                         "line %d: a quote is open for more than %d characters"
-                                .formatted(rowLine, TextLines.LINE_CHARS_MAX));
+                                .formatted(rowLine, charsMax));
             }
         }
         fault = Optional.of("unclosed quote: the rest of the file is part of this record");
@@ -169,7 +177,7 @@ final class TableRows {
     }
 
     private boolean isTooLong() {
-        return rowChars > TextLines.LINE_CHARS_MAX;
+        return rowChars > charsMax;
     }
 
     private void append(int c) {

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.archive.text;
 
 import io.kvasir.model.item.Item;
 
@@ -8,8 +8,8 @@ import io.kvasir.model.item.Item;
 public sealed interface SourceRecord {
     long line();
 
-    record Good(long line, Item item) implements SourceRecord {}
+    public record Good(long line, Item item) implements SourceRecord {}
 
     /// @param text the record's source text, as far as it was readable
-    record Bad(long line, String reason, String text) implements SourceRecord {}
+    public record Bad(long line, String reason, String text) implements SourceRecord {}
 }

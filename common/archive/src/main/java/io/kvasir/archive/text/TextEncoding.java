@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.archive.text;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import java.util.Optional;
 /// data.
 ///
 /// @param markBytes the length of the byte order mark
-record TextEncoding(Charset charset, int markBytes) {
+public record TextEncoding(Charset charset, int markBytes) {
     /// Replaces undecodable bytes. Valid text never contains this surrogate unpaired.
     private static final char UNREADABLE = '\uDFFF';
 
@@ -37,7 +37,7 @@ record TextEncoding(Charset charset, int markBytes) {
     /// @param isWhole whether they are the entire input
     /// @param named the encoding that the user specified
     /// @throws InvalidArgumentException if the encoding is undetectable, or contradicts `named`
-    static TextEncoding of(byte[] head, boolean isWhole, Optional<Charset> named) {
+    public static TextEncoding of(byte[] head, boolean isWhole, Optional<Charset> named) {
         Optional<TextEncoding> told = marked(head).or(() -> ofZeros(head));
         if (told.isPresent()) {
             String name = told.get().charset.name();
@@ -55,6 +55,13 @@ record TextEncoding(Charset charset, int markBytes) {
         }
         requireUtf8(head, isWhole);
         return new TextEncoding(StandardCharsets.UTF_8, 0);
+    }
+
+    /// The encoding that the first bytes show, or else UTF-8.
+    public static TextEncoding of(byte[] head) {
+        return marked(head)
+                .or(() -> ofZeros(head))
+                .orElse(new TextEncoding(StandardCharsets.UTF_8, 0));
     }
 
     private static Optional<TextEncoding> marked(byte[] head) {
@@ -110,7 +117,7 @@ record TextEncoding(Charset charset, int markBytes) {
 
     /// Decodes the bytes after the byte order mark. `isUnreadable` detects invalid bytes in the
     /// result.
-    Reader reader(InputStream bytes) throws IOException {
+    public Reader reader(InputStream bytes) throws IOException {
         bytes.skipNBytes(markBytes);
         return new InputStreamReader(
                 bytes,
@@ -121,12 +128,12 @@ record TextEncoding(Charset charset, int markBytes) {
     }
 
     /// Compares code points: the marker is also the second half of characters such as U+1F3FF.
-    static boolean isUnreadable(String text) {
+    public static boolean isUnreadable(String text) {
         return text.indexOf(UNREADABLE) >= 0 && text.codePoints().anyMatch(c -> c == UNREADABLE);
     }
 
     /// The rejection reason for a record with invalid bytes.
-    String unreadable() {
+    public String unreadable() {
         return "the record is not " + charset.name();
     }
 }

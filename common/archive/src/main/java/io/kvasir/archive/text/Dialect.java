@@ -1,7 +1,7 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.archive.text;
 
 /// The quoting and escaping rules of a delimited text.
-enum Dialect {
+public enum Dialect {
     /// RFC 4180, with tolerance for what people and spreadsheets write.
     CSV(""),
     /// PostgreSQL's CSV: an unquoted empty cell is NULL, and a quoted one is the empty string.
@@ -18,7 +18,7 @@ enum Dialect {
     }
 
     /// The end of a format description; empty for CSV.
-    String description() {
+    public String description() {
         return description;
     }
 }

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.archive.text;
 
 import java.io.IOException;
 import java.util.List;
@@ -9,7 +9,7 @@ public interface RecordSource {
     /// The next record; empty at the end.
     ///
     /// @throws IOException if the rest of the input is unreadable; the message says why
-    Optional<SourceRecord> next() throws IOException;
+    public Optional<SourceRecord> next() throws IOException;
 
     /// Warnings about data in the records so far that was changed, left out or possibly misread.
     default List<String> remarks() {

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.archive.text;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +8,7 @@ import java.util.zip.ZipException;
 
 /// A gzip decoder that accounts for all its input. The JDK's decoder takes a truncated or corrupt
 /// header of a later member for the end of the data, and so drops the remaining members silently.
-final class StrictGzipStream extends GZIPInputStream {
+public final class StrictGzipStream extends GZIPInputStream {
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int TRAILER_BYTES = 8;
 
@@ -17,7 +17,7 @@ final class StrictGzipStream extends GZIPInputStream {
     /// The offset in the input up to which the inflater has been given bytes.
     private long filledTo;
 
-    static InputStream of(InputStream compressed) throws IOException {
+    public static InputStream of(InputStream compressed) throws IOException {
         return new StrictGzipStream(new Input(compressed));
     }
 
