@@ -1,0 +1,134 @@
+package io.kvasir.archive.format;
+
+import io.kvasir.proto.internal.v1.ArchiveFile;
+import io.kvasir.proto.internal.v1.ArchiveRecord;
+import io.kvasir.proto.internal.v1.BackupManifest;
+import io.kvasir.proto.v1.Backup;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The on-demand backups of an archive. A backup shares no object with another. It exists once it
+/// has a manifest, and until it has a tombstone, which also hides what a stale worker writes later.
+public final class BackupCatalog {
+    private static final String ROOT = "backups/";
+    private static final String DATA = "backup-data/";
+    private static final Pattern ID = Pattern.compile("\\d{14}-[0-9a-f]{8}");
+    private static final Pattern ENTRY =
+            Pattern.compile("(" + ID + ")/(?:manifest|deleted-([0-9a-f]{16}))");
+    private static final Duration TOMBSTONE_LIFE = Duration.ofDays(7);
+
+    private final BackupStore archive;
+
+    public BackupCatalog(BackupStore archive) {
+        this.archive = archive;
+    }
+
+    public static String newId(long nowMs, RandomGenerator random) {
+        return String.format(Locale.ROOT, "%014d-%08x", nowMs, random.nextInt());
+    }
+
+    public static boolean isId(String text) {
+        return ID.matcher(text).matches();
+    }
+
+    /// Returns the ids of the complete backups, oldest first.
+    public List<String> ids() {
+        List<Matcher> entries = entries();
+        SortedSet<String> ids = new TreeSet<>();
+        entries.forEach(entry -> ids.add(entry.group(1)));
+        entries.stream()
+                .filter(entry -> entry.group(2) != null)
+                .forEach(entry -> ids.remove(entry.group(1)));
+        return List.copyOf(ids);
+    }
+
+    public Optional<Backup> describe(String id) {
+        return find(id).map(BackupManifest::getBackup);
+    }
+
+    public Optional<BackupManifest> find(String id) {
+        return !isId(id) || isDeleted(id)
+                ? Optional.empty()
+                : archive.find(manifestName(id), BackupManifest.parser());
+    }
+
+    BackupManifest manifest(String id) {
+        return find(id).orElseThrow(
+                        () -> new CorruptArchiveException(manifestName(id), "is missing"));
+    }
+
+    /// Returns the names of the absent manifests of backups that have data.
+    List<String> absentManifests() {
+        SortedSet<String> ids = new TreeSet<>();
+        archive.list(DATA).forEach(name -> ids.add(name.split("/", 2)[0]));
+        entries().forEach(entry -> ids.remove(entry.group(1)));
+        return ids.stream().filter(BackupCatalog::isId).map(BackupCatalog::manifestName).toList();
+    }
+
+    public DataWriter writer(String id, List<ArchiveFile> earlier, RandomGenerator random) {
+        return new DataWriter(archive, DATA + id + "/", earlier, random);
+    }
+
+    public void commit(BackupManifest manifest) {
+        archive.put(manifestName(manifest.getBackup().getId()), manifest);
+    }
+
+    /// Returns the items that the table had at the backup's version, in key order.
+    public Cursor<ArchiveRecord> items(String id, KeySelection keys) {
+        BackupManifest manifest = manifest(id);
+        TableReader reader = new TableReader(archive, keys);
+        return reader.items(
+                manifest.getBaseList(),
+                reader.changes(
+                        manifest.getUndoList(),
+                        manifest.getVersion(),
+                        Long.MAX_VALUE,
+                        TableReader.FIRST));
+    }
+
+    /// Deletes a backup, and the expired tombstones of others. Safe to repeat.
+    public void delete(String id, long nowMs) {
+        try {
+            if (!isDeleted(id)) {
+                archive.mark(ROOT + id + "/deleted-" + BackupStore.hex(nowMs));
+            }
+        } finally {
+            // A full archive has no space for the tombstone until this has run.
+            purge(id);
+        }
+        for (Matcher entry : entries()) {
+            String deletedAt = entry.group(2);
+            if (deletedAt != null
+                    && nowMs - HexFormat.fromHexDigitsToLong(deletedAt)
+                            > TOMBSTONE_LIFE.toMillis()) {
+                purge(entry.group(1));
+                archive.delete(ROOT + entry.group());
+            }
+        }
+    }
+
+    private void purge(String id) {
+        archive.delete(manifestName(id));
+        archive.deleteAll(DATA + id + "/");
+    }
+
+    private boolean isDeleted(String id) {
+        return archive.list(ROOT + id + "/").stream().anyMatch(name -> name.startsWith("deleted-"));
+    }
+
+    private List<Matcher> entries() {
+        return archive.list(ROOT).stream().map(ENTRY::matcher).filter(Matcher::matches).toList();
+    }
+
+    private static String manifestName(String id) {
+        return ROOT + id + "/manifest";
+    }
+}

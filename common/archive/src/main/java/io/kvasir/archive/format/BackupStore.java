@@ -1,0 +1,156 @@
+package io.kvasir.archive.format;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.kvasir.archive.store.Archive;
+import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.proto.internal.v1.ArchiveFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/// An object store of protobuf messages. An object is `KVAR ‖ format (1 B) ‖ encrypted (1 B) ‖ zstd
+/// frame ‖ SHA-256`. The checksum also covers the name, which detects swapped objects.
+///
+/// Methods throw [UncheckedIOException] if the store fails, and [CorruptArchiveException] for a bad
+/// object.
+public final class BackupStore {
+    private static final int MAGIC = 0x4B564152;
+    private static final byte FORMAT = 1;
+    private static final int HEADER_BYTES = 6;
+    private static final int CHECKSUM_BYTES = 32;
+    private static final int CONTENT_BYTES_MAX = 256 << 20;
+    private static final int ZSTD_LEVEL = 1;
+
+    private final ObjectStore store;
+    private final ArchiveKeys keys;
+
+    public BackupStore(ObjectStore store, ArchiveKeys keys) {
+        this.store = store;
+        this.keys = keys;
+    }
+
+    /// Reads the archive's key file, if it has one.
+    public static BackupStore of(Archive archive) {
+        return new BackupStore(
+                archive.store(), archive.keyFile().map(ArchiveKeys::read).orElse(ArchiveKeys.NONE));
+    }
+
+    /// Returns the stored size in bytes.
+    int put(String name, MessageLite content) {
+        byte[] frame = Zstd.compress(content.toByteArray(), ZSTD_LEVEL);
+        byte[] body = keys.isEmpty() ? frame : keys.encrypt(name, frame);
+        ByteBuffer object = ByteBuffer.allocate(HEADER_BYTES + body.length + CHECKSUM_BYTES);
+        object.putInt(MAGIC).put(FORMAT).put((byte) (keys.isEmpty() ? 0 : 1)).put(body);
+        object.put(checksum(name, object.array()));
+        try {
+            store.put(name, object.array());
+        } catch (IOException e) {
+            throw failed(e);
+        }
+        return object.capacity();
+    }
+
+    /// Stores an object whose name is its only information.
+    void mark(String name) {
+        put(name, ArchiveFiles.getDefaultInstance());
+    }
+
+    <T> T get(String name, Parser<T> parser) {
+        return find(name, parser)
+                .orElseThrow(() -> new CorruptArchiveException(name, "is missing"));
+    }
+
+    <T> Optional<T> find(String name, Parser<T> parser) {
+        try {
+            return Optional.of(
+                    parse(name, frame(name, store.get(name, CONTENT_BYTES_MAX)), parser));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /// Returns the sorted names below a directory, relative to it.
+    List<String> list(String directory) {
+        try {
+            return store.list(directory).stream()
+                    .map(entry -> entry.key().substring(directory.length()))
+                    .toList();
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    void delete(String name) {
+        try {
+            store.delete(name);
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    private static UncheckedIOException failed(IOException cause) {
+        return new UncheckedIOException("archive I/O failed: " + cause, cause);
+    }
+
+    void deleteAll(String directory) {
+        list(directory).forEach(name -> delete(directory + name));
+    }
+
+    private byte[] frame(String name, byte[] object) {
+        int end = object.length - CHECKSUM_BYTES;
+        ByteBuffer header = ByteBuffer.wrap(object);
+        if (end < HEADER_BYTES
+                || header.getInt() != MAGIC
+                || !Arrays.equals(
+                        checksum(name, object), Arrays.copyOfRange(object, end, object.length))) {
+            throw new CorruptArchiveException(name, "is corrupt: its checksum does not match");
+        }
+        byte format = header.get();
+        if (format != FORMAT) {
+            throw new CorruptArchiveException(
+                    name, "has format " + format + ", which needs a newer release");
+        }
+        byte[] body = Arrays.copyOfRange(object, HEADER_BYTES, end);
+        return header.get() == 0 ? body : keys.decrypt(name, body);
+    }
+
+    private static <T> T parse(String name, byte[] frame, Parser<T> parser) {
+        try {
+            long size = frame.length == 0 ? -1 : Zstd.getFrameContentSize(frame);
+            if (size < 0 || size > CONTENT_BYTES_MAX) {
+                throw new CorruptArchiveException(
+                        name, "is corrupt: it declares " + size + " bytes");
+            }
+            return parser.parseFrom(Zstd.decompress(frame, (int) size));
+        } catch (InvalidProtocolBufferException | ZstdException e) {
+            throw new CorruptArchiveException(name, "is corrupt: " + e.getMessage());
+        }
+    }
+
+    private static byte[] checksum(String name, byte[] object) {
+        return Hashing.sha256()
+                .newHasher()
+                .putString(name, StandardCharsets.UTF_8)
+                .putBytes(object, 0, object.length - CHECKSUM_BYTES)
+                .hash()
+                .asBytes();
+    }
+
+    /// Formats a number so that names sort by it.
+    static String hex(long number) {
+        return HexFormat.of().toHexDigits(number);
+    }
+}

@@ -1,0 +1,257 @@
+package io.kvasir.archive.format;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
+import io.kvasir.proto.internal.v1.ArchiveFile;
+import io.kvasir.proto.internal.v1.ArchiveRecord;
+import io.kvasir.proto.internal.v1.RecoveryManifest;
+import io.kvasir.proto.v1.Table;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The bases and log segments of one table, for point-in-time recovery. Table ids are random UUIDs,
+/// so clusters can share an archive.
+public final class TableArchive {
+    private static final String TABLES = "tables/";
+    private static final Pattern ID = Pattern.compile("[0-9A-Za-z-]{1,64}");
+    private static final Pattern TWO_NUMBERS = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})");
+    private static final int LISTINGS_MAX = 4;
+
+    private final BackupStore archive;
+    private final String id;
+    private final String manifests;
+    private final String data;
+    private final String pins;
+
+    public TableArchive(BackupStore archive, String tableId) {
+        this.archive = archive;
+        this.id = tableId;
+        this.manifests = "recovery/" + tableId + "/manifests/";
+        this.data = "recovery/" + tableId + "/data/";
+        this.pins = "recovery/" + tableId + "/pins/";
+    }
+
+    public static List<TableArchive> all(BackupStore archive) {
+        return archive.list(TABLES).stream()
+                .filter(ID.asMatchPredicate())
+                .map(id -> new TableArchive(archive, id))
+                .toList();
+    }
+
+    public String id() {
+        return id;
+    }
+
+    /// Adds the table to the archive's list of tables.
+    public void register(Table table) {
+        archive.put(TABLES + id, Table.newBuilder().setId(id).setName(table.getName()).build());
+    }
+
+    public String tableName() {
+        return archive.get(TABLES + id, Table.parser()).getName();
+    }
+
+    public Timeline timeline() {
+        return new Timeline(
+                archive.list(manifests).stream()
+                        .map(Span::parse)
+                        .flatMap(Optional::stream)
+                        .toList());
+    }
+
+    public RecoveryManifest manifest(Span span) {
+        return archive.get(name(span), RecoveryManifest.parser());
+    }
+
+    String name(Span span) {
+        return manifests + span.name();
+    }
+
+    /// Reads manifests, with a new listing if one was superseded and deleted meanwhile.
+    public <T> T withTimeline(Function<Timeline, T> reader) {
+        for (int listings = 1; ; listings++) {
+            try {
+                return reader.apply(timeline());
+            } catch (CorruptArchiveException e) {
+                if (listings == LISTINGS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /// @param version a base's `from` or a segment's `to`, by which garbage collection finds the
+    ///   objects even if no manifest lists them
+    public DataWriter writer(long version, List<ArchiveFile> earlier, RandomGenerator random) {
+        return new DataWriter(archive, data + BackupStore.hex(version) + "-", earlier, random);
+    }
+
+    public void commit(Span span, RecoveryManifest manifest) {
+        archive.put(name(span), manifest);
+    }
+
+    /// Returns the table's definition as it was archived with a restorable version.
+    public Table definition(long version) {
+        return withTimeline(timeline ->
+                manifest(
+                                timeline.segmentsBetween(version - 1, version).stream()
+                                        .findFirst()
+                                        .orElseGet(() -> base(timeline, version)))
+                        .getTable());
+    }
+
+    /// Returns the items that the table had at a version, in key order.
+    public Cursor<ArchiveRecord> items(long version, KeySelection keys) {
+        Span base = withTimeline(timeline -> base(timeline, version));
+        return new TableReader(archive, keys)
+                .items(manifest(base).getFilesList(), lastChanges(base.from(), version, keys));
+    }
+
+    /// Returns the items written after `from` and up to `to`, in key order, except those that exist
+    /// at neither version.
+    public Cursor<ItemChange> changes(long from, long to, KeySelection keys) {
+        Cursor<ArchiveRecord> changes = lastChanges(from, to, keys);
+        try {
+            Cursor<ArchiveRecord> items = items(from, keys);
+            PeekingIterator<ArchiveRecord> before = Iterators.peekingIterator(items);
+            Iterator<ItemChange> all =
+                    Iterators.transform(changes, change -> withOldItem(change, before));
+            return Cursor.of(
+                    Iterators.filter(
+                            all,
+                            change -> change.oldItem().isPresent() || change.newItem().isPresent()),
+                    () -> {
+                        items.close();
+                        changes.close();
+                    });
+        } catch (RuntimeException e) {
+            changes.close();
+            throw e;
+        }
+    }
+
+    private static ItemChange withOldItem(
+            ArchiveRecord change, PeekingIterator<ArchiveRecord> before) {
+        while (before.hasNext() && RecordSorter.BY_KEY.compare(before.peek(), change) < 0) {
+            before.next();
+        }
+        boolean existed = before.hasNext() && before.peek().getKey().equals(change.getKey());
+        return new ItemChange(
+                change.getKey(),
+                change.getVersion(),
+                existed ? Optional.of(before.peek().getItem()) : Optional.empty(),
+                change.hasItem() ? Optional.of(change.getItem()) : Optional.empty());
+    }
+
+    private Cursor<ArchiveRecord> lastChanges(long after, long until, KeySelection keys) {
+        List<ArchiveFile> files = withTimeline(timeline -> logFiles(timeline, after, until));
+        return new TableReader(archive, keys).changes(files, after, until, TableReader.LAST);
+    }
+
+    private List<ArchiveFile> logFiles(Timeline timeline, long after, long until) {
+        if (timeline.reach(after) < until) {
+            throw missing(timeline, timeline.reach(after) + 1);
+        }
+        return timeline.segmentsBetween(after, until).stream()
+                .flatMap(segment -> manifest(segment).getFilesList().stream())
+                .toList();
+    }
+
+    private Span base(Timeline timeline, long version) {
+        return timeline.baseFor(version).orElseThrow(() -> missing(timeline, version));
+    }
+
+    private CorruptArchiveException missing(Timeline timeline, long version) {
+        return new CorruptArchiveException(
+                lostManifests(timeline).stream()
+                        .findFirst()
+                        .orElse(manifests + "* for " + Versions.instant(version)),
+                "is missing");
+    }
+
+    /// Returns the names of the manifests that others refer to, and that are absent although they
+    /// have not expired.
+    public List<String> lostManifests(Timeline timeline) {
+        SortedSet<String> lost = new TreeSet<>();
+        long oldestBase =
+                timeline.bases().isEmpty() ? Long.MAX_VALUE : timeline.bases().getFirst().from();
+        for (Span segment : timeline.segments()) {
+            RecoveryManifest manifest = manifest(segment);
+            Span.parse(manifest.getPrevious())
+                    .filter(previous ->
+                            previous.to() > oldestBase
+                                    && timeline.reach(Math.max(oldestBase, previous.from()))
+                                            < previous.to())
+                    .ifPresent(previous -> lost.add(name(previous)));
+            Span.parse(manifest.getBase())
+                    .filter(base ->
+                            !timeline.bases().contains(base)
+                                    && (base.from() > oldestBase || segment.to() == timeline.end()))
+                    .ifPresent(base -> lost.add(name(base)));
+        }
+        return List.copyOf(lost);
+    }
+
+    /// Protects a version and all later ones from garbage collection, also by another cluster.
+    public void pin(long version, long untilMs) {
+        archive.mark(pins + BackupStore.hex(version) + "-" + BackupStore.hex(untilMs));
+    }
+
+    public void deleteSuperseded(Timeline timeline) {
+        timeline.superseded().forEach(span -> archive.delete(name(span)));
+    }
+
+    /// Deletes what is needed neither for the versions from `horizon` on nor for a pin. Manifests
+    /// go first, so an interrupted run leaves no window with missing data.
+    ///
+    /// @return whether nothing is left
+    public boolean collectGarbage(long horizon, long nowMs) {
+        Timeline timeline = timeline();
+        long needed = timeline.neededFrom(Math.min(horizon, lowestPin(nowMs)));
+        timeline.bases().stream()
+                .filter(base -> base.from() < needed)
+                .forEach(base -> archive.delete(name(base)));
+        deleteSuperseded(timeline);
+        timeline.segments().stream()
+                .filter(segment -> segment.to() < needed)
+                .forEach(segment -> archive.delete(name(segment)));
+        for (Matcher name : numbered(data)) {
+            if (HexFormat.fromHexDigitsToLong(name.group(1)) < needed) {
+                archive.delete(data + name.group());
+            }
+        }
+        return timeline.end() < needed;
+    }
+
+    /// Removes a table of which nothing is left from the archive's list of tables.
+    public void unregister() {
+        archive.delete(TABLES + id);
+    }
+
+    private long lowestPin(long nowMs) {
+        long lowest = Long.MAX_VALUE;
+        for (Matcher pin : numbered(pins)) {
+            if (HexFormat.fromHexDigitsToLong(pin.group(2)) < nowMs) {
+                archive.delete(pins + pin.group());
+            } else {
+                lowest = Math.min(lowest, HexFormat.fromHexDigitsToLong(pin.group(1)));
+            }
+        }
+        return lowest;
+    }
+
+    private List<Matcher> numbered(String directory) {
+        return archive.list(directory).stream()
+                .map(TWO_NUMBERS::matcher)
+                .filter(Matcher::matches)
+                .toList();
+    }
+}

@@ -1,0 +1,104 @@
+package io.kvasir.archive.format;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The restorable versions of a table, derived from the names of its manifests. Each manifest is
+/// true by itself, so segments may overlap and may come from any worker.
+public final class Timeline {
+    /// A range of restorable versions. Both ends are inclusive.
+    public record Window(long from, long to) {}
+
+    private final List<Span> bases = new ArrayList<>();
+
+    /// Ascending in both `from` and `to`.
+    private final List<Span> segments = new ArrayList<>();
+
+    private final List<Span> superseded = new ArrayList<>();
+
+    Timeline(List<Span> spans) {
+        Comparator<Span> longestFirst =
+                Comparator.comparingLong(Span::from).thenComparingLong(span -> -span.to());
+        for (Span span : spans.stream().sorted(longestFirst).toList()) {
+            if (span.kind() == Span.Kind.BASE) {
+                bases.add(span);
+            } else if (segments.isEmpty() || span.to() > segments.getLast().to()) {
+                segments.add(span);
+            } else {
+                superseded.add(span);
+            }
+        }
+    }
+
+    List<Span> bases() {
+        return bases;
+    }
+
+    List<Span> segments() {
+        return segments;
+    }
+
+    /// Returns the segments that another one contains.
+    List<Span> superseded() {
+        return superseded;
+    }
+
+    public Optional<Span> lastSegment() {
+        return segments.isEmpty() ? Optional.empty() : Optional.of(segments.getLast());
+    }
+
+    /// Returns the highest archived version, or 0.
+    public long end() {
+        return lastSegment().map(Span::to).orElse(0L);
+    }
+
+    /// Returns the version up to which the log after `from` has no gap.
+    public long reach(long from) {
+        long reached = from;
+        for (Span segment : segments) {
+            if (segment.from() <= reached) {
+                reached = Math.max(reached, segment.to());
+            }
+        }
+        return reached;
+    }
+
+    /// Returns the newest base from which a version can be restored.
+    public Optional<Span> baseFor(long version) {
+        return bases.reversed().stream()
+                .filter(base -> base.to() <= version && reach(base.from()) >= version)
+                .findFirst();
+    }
+
+    List<Span> segmentsBetween(long after, long until) {
+        return segments.stream()
+                .filter(segment -> segment.to() > after && segment.from() < until)
+                .toList();
+    }
+
+    /// Returns the windows, oldest first, with a gap between any two.
+    public List<Window> windows() {
+        TreeMap<Long, Long> startByEnd = new TreeMap<>();
+        for (Span base : bases) {
+            long end = reach(base.from());
+            if (end >= base.to()) {
+                startByEnd.merge(end, base.to(), Math::min);
+            }
+        }
+        return startByEnd.entrySet().stream()
+                .map(each -> new Window(each.getValue(), each.getKey()))
+                .toList();
+    }
+
+    /// Returns the lowest version whose objects are needed to restore `horizon` or anything later.
+    long neededFrom(long horizon) {
+        long needed = baseFor(horizon).map(Span::from).orElse(horizon);
+        return bases.stream()
+                .filter(base -> base.to() > horizon)
+                .mapToLong(Span::from)
+                .reduce(needed, Math::min);
+    }
+}
