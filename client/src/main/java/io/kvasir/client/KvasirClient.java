@@ -285,7 +285,7 @@ public final class KvasirClient implements AutoCloseable {
         long start = System.nanoTime();
         while (table.state() == TableDescription.State.CREATING
                 && System.nanoTime() - start < config.timeout().toNanos()) {
-            sleep();
+            sleep(TABLE_POLL_MILLIS);
             table = describeTable(name);
         }
         return table;
@@ -402,6 +402,16 @@ public final class KvasirClient implements AutoCloseable {
         return new ClusterAdmin(calls());
     }
 
+    /// Returns the API for backups and point-in-time recovery.
+    public Backups backups() {
+        return new Backups(calls());
+    }
+
+    /// Returns the API for a table's replicas in other regions.
+    public TableReplicas replicas(String table) {
+        return new TableReplicas(calls(), table);
+    }
+
     /// Creates a member of a consumer group. The table must have a stream.
     ///
     /// @param name the group's name, 1 to 100 characters of `a-z A-Z 0-9 _ . -`
@@ -441,9 +451,9 @@ public final class KvasirClient implements AutoCloseable {
         }
     }
 
-    private static void sleep() {
+    static void sleep(long millis) {
         try {
-            Thread.sleep(TABLE_POLL_MILLIS);
+            Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CompletionException(e);

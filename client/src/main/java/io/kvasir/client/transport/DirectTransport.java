@@ -3,6 +3,7 @@ package io.kvasir.client.transport;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.kvasir.proto.Errors;
+import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.BatchExecuteStatementRequest;
 import io.kvasir.proto.v1.BatchGetItemRequest;
 import io.kvasir.proto.v1.BatchWriteItemRequest;
@@ -16,6 +17,7 @@ import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ListGroupsRequest;
 import io.kvasir.proto.v1.PutItemRequest;
 import io.kvasir.proto.v1.QueryRequest;
+import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.ScanRequest;
 import io.kvasir.proto.v1.SettleChangesRequest;
 import io.kvasir.proto.v1.TablesGrpc;
@@ -55,7 +57,14 @@ public final class DirectTransport implements Transport {
                     ClusterGrpc.getMergePartitionsMethod(),
                     ClusterGrpc.getMovePartitionMethod(),
                     ClusterGrpc.getTransferLeaderMethod(),
-                    ClusterGrpc.getChangeNodeMethod());
+                    ClusterGrpc.getChangeNodeMethod(),
+                    BackupsGrpc.getCreateBackupMethod(),
+                    BackupsGrpc.getDeleteBackupMethod(),
+                    BackupsGrpc.getUpdateRecoveryMethod(),
+                    BackupsGrpc.getRestoreTableMethod(),
+                    BackupsGrpc.getRestoreItemsMethod(),
+                    RegionsGrpc.getAddReplicaMethod(),
+                    RegionsGrpc.getRemoveReplicaMethod());
 
     private final RoutingCore core;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
