@@ -9,6 +9,7 @@ import io.kvasir.cli.context.ContextCommand;
 import io.kvasir.cli.dev.DevCommand;
 import io.kvasir.cli.item.ItemCommand;
 import io.kvasir.cli.item.SqlCommand;
+import io.kvasir.cli.local.LinkCommand;
 import io.kvasir.cli.local.LocalCommand;
 import io.kvasir.cli.server.ControlPlaneCommand;
 import io.kvasir.cli.server.NodeCommand;
@@ -56,6 +57,7 @@ public final class Kvasir {
     static {
         COMMANDS.put("dev", DevCommand.class);
         COMMANDS.put("local", LocalCommand.class);
+        COMMANDS.put("link", LinkCommand.class);
         COMMANDS.put("control-plane", ControlPlaneCommand.class);
         COMMANDS.put("node", NodeCommand.class);
         COMMANDS.put("router", RouterCommand.class);

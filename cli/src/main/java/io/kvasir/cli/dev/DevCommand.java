@@ -267,7 +267,9 @@ public final class DevCommand implements Callable<Integer> {
                         lock,
                         Server.node(
                                 config -> StorageNode.start(config, ProcessEnd::inDoubt, hooks)),
-                        Map.of("strong-index-reads", Boolean.toString(lag.isEmpty())));
+                        Map.of(
+                                Role.ROUTER,
+                                Map.of("strong-index-reads", Boolean.toString(lag.isEmpty()))));
         try {
             cluster.servers().forEach(server -> server.awaitServing(READY_TIMEOUT));
         } catch (RuntimeException e) {

@@ -3,6 +3,7 @@ package io.kvasir.cli.dev;
 import io.kvasir.cli.local.LocalCluster;
 import io.kvasir.cli.local.LocalLayout;
 import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.cli.server.Server;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
@@ -76,15 +77,19 @@ public final class RunningCluster implements AutoCloseable {
         return start(cluster, lock, node, Map.of());
     }
 
-    /// @param router router settings that apply to this start only
+    /// @param flags settings that apply to this start only
     static RunningCluster start(
-            LocalCluster cluster, FolderLock lock, Server<?> node, Map<String, String> router)
+            LocalCluster cluster,
+            FolderLock lock,
+            Server<?> node,
+            Map<Role, Map<String, String>> flags)
             throws IOException {
         RunningCluster started = new RunningCluster(cluster);
         started.running.push(lock);
         try {
             for (ServerProcess server : cluster.servers()) {
-                started.running.push(start(server, node, router));
+                started.running.push(
+                        start(server, node, flags.getOrDefault(server.role(), Map.of())));
             }
             return started;
         } catch (IOException | RuntimeException e) {
@@ -94,8 +99,7 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     private static AutoCloseable start(
-            ServerProcess server, Server<?> node, Map<String, String> router) throws IOException {
-        Map<String, String> flags = server.role() == ServerProcess.Role.ROUTER ? router : Map.of();
+            ServerProcess server, Server<?> node, Map<String, String> flags) throws IOException {
         // The environment is ignored: a variable would apply to all servers.
         Settings settings = Settings.load(Optional.of(server.settings()), Map.of(), flags);
         return switch (server.role()) {

@@ -119,7 +119,7 @@ public final class ServerProcess {
                         () -> new IllegalStateException(settings() + " has no setting " + key));
     }
 
-    private static Optional<String> settingIn(Path settings, String key) {
+    static Optional<String> settingIn(Path settings, String key) {
         String prefix = key + ": ";
         try {
             return Files.readAllLines(settings).stream()
@@ -173,17 +173,16 @@ public final class ServerProcess {
     }
 
     private long startChild() throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command());
+        List<String> command = new ArrayList<>(launch.prefix());
+        command.addAll(launch.build().command(javaOptions()));
+        command.addAll(arguments());
+        ProcessBuilder builder = detached(command, log());
         // Settings come from the file: an inherited variable would apply to all servers.
         builder.environment()
                 .keySet()
                 .removeIf(name -> name.startsWith("KVASIR_") && !name.startsWith("KVASIR_LOG_"));
         builder.environment().putAll(launch.environment());
-        return builder.redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-                .start()
-                .pid();
+        return builder.start().pid();
     }
 
     private Starter.Program program() {
@@ -209,17 +208,18 @@ public final class ServerProcess {
         return List.of(Build.MAIN_CLASS, role.command(), "--config", settings().toString());
     }
 
-    private List<String> command() {
+    static ProcessBuilder detached(List<String> program, Path log) {
         List<String> command = new ArrayList<>();
         // A separate session shields the server from the terminal's Ctrl-C and hang-up.
         Path setsid = Path.of("/usr/bin/setsid");
         if (Files.isExecutable(setsid)) {
             command.add(setsid.toString());
         }
-        command.addAll(launch.prefix());
-        command.addAll(launch.build().command(javaOptions()));
-        command.addAll(arguments());
-        return command;
+        command.addAll(program);
+        return new ProcessBuilder(command)
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     }
 
     /// Why the server is not ready: its own reason, or that it does not respond. Empty if it is
@@ -491,7 +491,7 @@ public final class ServerProcess {
         }
     }
 
-    private static void sleep() {
+    static void sleep() {
         try {
             Thread.sleep(POLL_MILLIS);
         } catch (InterruptedException e) {

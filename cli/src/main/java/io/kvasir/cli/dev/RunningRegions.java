@@ -1,0 +1,93 @@
+package io.kvasir.cli.dev;
+
+import io.kvasir.cli.local.LocalCluster;
+import io.kvasir.cli.local.LocalLayout;
+import io.kvasir.cli.local.LocalRegions;
+import io.kvasir.cli.local.RegionLinks;
+import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.cli.server.Server;
+import io.kvasir.runtime.lifecycle.Closing;
+import io.kvasir.runtime.port.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// The clusters of [LocalRegions] and the links between them, running in this process.
+public final class RunningRegions implements AutoCloseable {
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
+
+    private final RegionLinks links;
+    private final Map<String, RunningCluster> clusters = new HashMap<>();
+    private final Closing parts = new Closing();
+
+    private RunningRegions(RegionLinks links) {
+        this.links = links;
+    }
+
+    /// Starts linked one-node clusters on free ports and waits until they are ready. They have the
+    /// first `count` of [LocalRegions#NAMES].
+    ///
+    /// @param folder an empty data directory
+    public static RunningRegions startNew(Path folder, int count) throws IOException {
+        return startNew(folder, count, _ -> {});
+    }
+
+    /// @param configure changes each server's settings before it starts
+    public static RunningRegions startNew(Path folder, int count, Consumer<ServerProcess> configure)
+            throws IOException {
+        LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
+        LocalCluster.create(folder, LocalLayout.of(1, 1, 1), ports);
+        LocalRegions regions = LocalRegions.open(folder).extendTo(count, ports);
+        regions.servers().forEach(configure);
+        return start(regions, FolderLock.take(folder), Server.NODE, Map.of());
+    }
+
+    /// @param lock the lock of the first region's directory
+    /// @param flags settings that apply to this start only
+    static RunningRegions start(
+            LocalRegions regions,
+            FolderLock lock,
+            Server<?> node,
+            Map<Role, Map<String, String>> flags)
+            throws IOException {
+        RunningRegions started = new RunningRegions(regions.links());
+        try {
+            started.parts.add(lock);
+            if (regions.areLinked()) {
+                started.parts.add(started.links.serve());
+            }
+            for (var region : regions.clusters().entrySet()) {
+                LocalCluster cluster = region.getValue();
+                FolderLock own =
+                        started.clusters.isEmpty() ? lock : FolderLock.take(cluster.folder());
+                started.clusters.put(
+                        region.getKey(),
+                        started.parts.add(RunningCluster.start(cluster, own, node, flags)));
+            }
+            regions.servers().forEach(server -> server.awaitServing(READY_TIMEOUT));
+            return started;
+        } catch (IOException | RuntimeException e) {
+            started.close();
+            throw e;
+        }
+    }
+
+    public RunningCluster region(String name) {
+        return Objects.requireNonNull(clusters.get(name), name);
+    }
+
+    public RegionLinks links() {
+        return links;
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

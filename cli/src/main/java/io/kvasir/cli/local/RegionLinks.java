@@ -1,0 +1,327 @@
+package io.kvasir.cli.local;
+
+import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.lifecycle.Closing;
+import io.kvasir.runtime.port.LoopbackPorts;
+import io.kvasir.runtime.settings.Settings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/// The links between the regions of a trial set-up: one [TcpProxy] from each region to each router
+/// of the others. Their state is a file, so any process can cut, heal and delay them. The process
+/// that serves them polls that file, and acknowledges each state with a copy.
+public final class RegionLinks {
+    static final String DIRECTORY = "links";
+    private static final Duration DELAY_MAX = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final long POLL_MILLIS = 100;
+
+    private final Path folder;
+    private final Path desired;
+    private final Path applied;
+    private final Path pid;
+
+    /// One proxy.
+    ///
+    /// @param router the name of the target router in the region `to`
+    /// @param port the proxy's loopback port
+    /// @param target the router's `host:port`
+    record Link(
+            String from,
+            String to,
+            String router,
+            int port,
+            String target,
+            long delayMillis,
+            boolean isCut) {
+        static Link parse(String line) {
+            String[] words = line.split(" ", -1);
+            return new Link(
+                    words[0],
+                    words[1],
+                    words[2],
+                    Integer.parseInt(words[3]),
+                    words[4],
+                    Long.parseLong(words[5]),
+                    Boolean.parseBoolean(words[6]));
+        }
+
+        String line() {
+            return String.format(
+                    Locale.ROOT,
+                    "%s %s %s %d %s %d %b",
+                    from,
+                    to,
+                    router,
+                    port,
+                    target,
+                    delayMillis,
+                    isCut);
+        }
+
+        List<String> key() {
+            return List.of(from, to, router);
+        }
+
+        Link with(long delay, boolean cut) {
+            return new Link(from, to, router, port, target, delay, cut);
+        }
+
+        InetSocketAddress targetAddress() {
+            URI address = URI.create("tcp://" + target);
+            return new InetSocketAddress(address.getHost(), address.getPort());
+        }
+    }
+
+    /// @param root the directory that was passed to [#create]
+    RegionLinks(Path root) {
+        folder = root.toAbsolutePath().normalize().resolve(DIRECTORY);
+        desired = folder.resolve("desired");
+        applied = folder.resolve("applied");
+        pid = folder.resolve("pid");
+    }
+
+    /// Links the regions, and configures their routers for the next start. Existing links are
+    /// healed, and keep their ports and delay.
+    public static RegionLinks create(
+            Path root, SequencedMap<String, LocalCluster> regions, LoopbackPorts ports)
+            throws IOException {
+        RegionLinks created = new RegionLinks(root);
+        Files.createDirectories(created.folder);
+        Map<List<String>, Integer> known =
+                created.links().stream().collect(Collectors.toMap(Link::key, Link::port));
+        known.values().forEach(ports::keep);
+        long delay = created.delay().toMillis();
+        List<Link> links = new ArrayList<>();
+        for (var region : regions.entrySet()) {
+            String from = region.getKey();
+            List<String> peers = new ArrayList<>();
+            regions.forEach((to, peer) -> {
+                if (!to.equals(from)) {
+                    peers.addAll(List.of(to + ":", "  plaintext: true", "  routers:"));
+                    for (ServerProcess router : peer.servers(Role.ROUTER)) {
+                        int port =
+                                Objects.requireNonNullElseGet(
+                                        known.get(List.of(from, to, router.name())), ports::next);
+                        String target = router.host() + ":" + router.setting("grpc-port");
+                        links.add(new Link(from, to, router.name(), port, target, delay, false));
+                        peers.add("    - " + LocalLayout.HOST + ":" + port);
+                    }
+                }
+            });
+            Path file = Files.write(created.folder.resolve(from + ".yaml"), peers);
+            for (ServerProcess router : region.getValue().servers(Role.ROUTER)) {
+                router.change("dynamodb-region", from);
+                router.change("regions", LocalCluster.quoted(file.toString()));
+            }
+        }
+        write(created.desired, links);
+        return created;
+    }
+
+    /// Parses a delay such as `80ms`.
+    public static Duration parseDelay(String text) {
+        return Settings.load(
+                        Optional.empty(),
+                        Map.of(),
+                        Map.of("region-delay", text.equals("0") ? "0ms" : text))
+                .duration("region-delay", Duration.ZERO, Duration.ZERO, DELAY_MAX);
+    }
+
+    /// Cuts the link between two regions, all links of one region, or without arguments all links.
+    public void cut(String... regions) {
+        change(List.of(regions), link -> link.with(link.delayMillis(), true));
+    }
+
+    /// Reverses [#cut].
+    public void heal(String... regions) {
+        change(List.of(regions), link -> link.with(link.delayMillis(), false));
+    }
+
+    /// Sets the one-way delay of all links.
+    public void delay(Duration delay) {
+        change(List.of(), link -> link.with(delay.toMillis(), link.isCut()));
+    }
+
+    public Duration delay() {
+        return Duration.ofMillis(links().stream().mapToLong(Link::delayMillis).max().orElse(0));
+    }
+
+    List<Link> links() {
+        return read(desired);
+    }
+
+    /// Returns once the change is in effect.
+    private synchronized void change(List<String> regions, UnaryOperator<Link> change) {
+        List<String> known = links().stream().map(Link::from).distinct().toList();
+        for (String region : regions) {
+            if (!known.contains(region)) {
+                throw new InvalidArgumentException(
+                        "no region is named '"
+                                + region
+                                + "'; the regions are: "
+                                + String.join(", ", known));
+            }
+        }
+        try (FileChannel lock =
+                        FileChannel.open(
+                                folder.resolve("lock"),
+                                StandardOpenOption.CREATE,
+                                StandardOpenOption.WRITE);
+                var _ = lock.lock()) {
+            write(
+                    desired,
+                    links().stream()
+                            .map(link ->
+                                    link.key().containsAll(regions) ? change.apply(link) : link)
+                            .toList());
+            await(() -> server().isEmpty() || read(applied).equals(links()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Runs the proxies in this process, until the result is closed.
+    public Closing serve() throws IOException {
+        Closing parts = new Closing();
+        try {
+            Map<Integer, TcpProxy> proxies = new HashMap<>();
+            for (Link link : links()) {
+                proxies.put(link.port(), parts.add(open(link)));
+            }
+            apply(proxies);
+            ProcessIdentity.running(ProcessHandle.current().pid()).orElseThrow().write(pid);
+            parts.add(() -> Files.deleteIfExists(pid));
+            var _ =
+                    parts.add(
+                                    Executors.newSingleThreadScheduledExecutor(
+                                            Thread.ofPlatform()
+                                                    .daemon()
+                                                    .name("region-links")
+                                                    .factory()))
+                            .scheduleWithFixedDelay(
+                                    () -> apply(proxies),
+                                    POLL_MILLIS,
+                                    POLL_MILLIS,
+                                    TimeUnit.MILLISECONDS);
+            return parts;
+        } catch (IOException | RuntimeException e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    private TcpProxy open(Link link) throws IOException {
+        try {
+            return TcpProxy.open(
+                    new InetSocketAddress(LocalLayout.HOST, link.port()), link.targetAddress());
+        } catch (BindException e) {
+            throw new InvalidArgumentException(
+                    "port "
+                            + link.port()
+                            + " of a link between regions is in use; choose another in "
+                            + desired);
+        }
+    }
+
+    private void apply(Map<Integer, TcpProxy> proxies) {
+        List<Link> links = links();
+        for (Link link : links) {
+            TcpProxy proxy = proxies.get(link.port());
+            if (proxy != null) {
+                proxy.target(link.targetAddress());
+                proxy.delay(Duration.ofMillis(link.delayMillis()));
+                proxy.cut(link.isCut());
+            }
+        }
+        if (!read(applied).equals(links)) {
+            write(applied, links);
+        }
+    }
+
+    /// The ID of the process that serves the links.
+    Optional<Long> server() {
+        return ProcessIdentity.read(pid)
+                .filter(ProcessIdentity::isRunning)
+                .map(ProcessIdentity::pid);
+    }
+
+    Path log() {
+        return folder.resolve("log");
+    }
+
+    /// Serves the links in a process that outlives this one, unless they are served already.
+    void startServer() throws IOException {
+        if (server().isPresent()) {
+            return;
+        }
+        List<String> options = new ArrayList<>(TrialJvm.options());
+        options.add("-XX:TieredStopAtLevel=1");
+        List<String> command = new ArrayList<>(Build.present().command(options));
+        command.addAll(List.of(Build.MAIN_CLASS, "link", "serve", "--dir=" + folder.getParent()));
+        Process process = ServerProcess.detached(command, log()).start();
+        await(() -> server().isPresent() || !process.isAlive());
+        if (server().isEmpty()) {
+            throw new IOException("the links between the regions did not start; see " + log());
+        }
+    }
+
+    void stopServer() {
+        server().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
+        await(() -> server().isEmpty());
+    }
+
+    private void await(BooleanSupplier condition) {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+                throw new IllegalStateException(
+                        "the process that serves " + folder + " does not respond");
+            }
+            ServerProcess.sleep();
+        }
+    }
+
+    private static List<Link> read(Path file) {
+        try {
+            return Files.exists(file)
+                    ? Files.readAllLines(file).stream().map(Link::parse).toList()
+                    : List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void write(Path file, List<Link> links) {
+        try {
+            Path written = file.resolveSibling(file.getFileName() + ".new");
+            Files.write(written, links.stream().map(Link::line).toList());
+            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
