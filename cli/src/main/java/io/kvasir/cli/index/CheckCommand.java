@@ -1,10 +1,10 @@
 package io.kvasir.cli.index;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.index.IndexCheck.Difference;
 import io.kvasir.cli.index.IndexCheck.Found;
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Progress;

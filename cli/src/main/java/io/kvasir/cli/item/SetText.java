@@ -1,6 +1,6 @@
 package io.kvasir.cli.item;
 
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.ListValue;

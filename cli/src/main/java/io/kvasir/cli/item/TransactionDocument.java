@@ -1,7 +1,7 @@
 package io.kvasir.cli.item;
 
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.json.TextInput;
 import io.kvasir.client.BatchGet;
 import io.kvasir.client.BatchWrite;

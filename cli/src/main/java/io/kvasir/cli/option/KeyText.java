@@ -1,7 +1,7 @@
 package io.kvasir.cli.option;
 
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;

@@ -1,8 +1,8 @@
 package io.kvasir.cli.option;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.PageResult;

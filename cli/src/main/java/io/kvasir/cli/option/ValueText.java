@@ -1,6 +1,6 @@
 package io.kvasir.cli.option;
 
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;

@@ -1,6 +1,6 @@
 package io.kvasir.cli.table;
 
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;

@@ -1,7 +1,7 @@
 package io.kvasir.cli.tour;
 
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;

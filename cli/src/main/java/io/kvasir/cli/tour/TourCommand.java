@@ -1,6 +1,6 @@
 package io.kvasir.cli.tour;
 
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.local.FolderContent;
 import io.kvasir.cli.terminal.Screen;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.kvasir.cli.transfer;
 
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;

@@ -1,7 +1,7 @@
 package io.kvasir.cli.transfer;
 
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.transfer.csv.CsvColumns;
 import io.kvasir.client.TableDescription;
 import io.kvasir.model.item.Item;

@@ -2,7 +2,7 @@ package io.kvasir.cli.transfer;
 
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.transfer.source.Warnings;
 import io.kvasir.model.item.AttributeValue;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.kvasir.cli.transfer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.table.NewTable;
 import io.kvasir.cli.terminal.ProgressDisplay;

@@ -1,8 +1,8 @@
 package io.kvasir.cli.transfer;
 
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.OpenedSource;
 import io.kvasir.client.BatchWrite;
 import io.kvasir.client.BatchWriteResult;

@@ -1,7 +1,7 @@
 package io.kvasir.cli.trigger;
 
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.trigger.Target.Delivery;
 import io.kvasir.cli.trigger.Target.Event;
 import io.kvasir.client.ItemChange;

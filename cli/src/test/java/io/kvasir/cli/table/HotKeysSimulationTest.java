@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.control.capacity.CapacityShares;
 import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.capacity.HotKeys;

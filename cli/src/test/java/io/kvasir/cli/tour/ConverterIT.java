@@ -2,8 +2,8 @@ package io.kvasir.cli.tour;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;

@@ -1,8 +1,8 @@
 package io.kvasir.cli.transfer.source;
 
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.Dialect;
 import io.kvasir.archive.text.TableRows.Cell;
-import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.transfer.csv.Cells;
 import io.kvasir.cli.transfer.csv.ColumnType;

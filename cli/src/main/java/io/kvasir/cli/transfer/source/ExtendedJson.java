@@ -2,7 +2,7 @@ package io.kvasir.cli.transfer.source;
 
 import static java.util.Objects.requireNonNull;
 
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;

@@ -2,10 +2,10 @@ package io.kvasir.cli.transfer.source;
 
 import static java.util.Objects.requireNonNull;
 
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.archive.text.TextEncoding;
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.ImportSource.Format;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;

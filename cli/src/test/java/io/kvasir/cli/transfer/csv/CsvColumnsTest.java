@@ -3,9 +3,9 @@ package io.kvasir.cli.transfer.csv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.ImportSource;
 import io.kvasir.cli.transfer.source.OpenedSource;
 import io.kvasir.model.item.AttributeValue;

@@ -4,7 +4,7 @@ import static io.kvasir.cli.transfer.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.transfer.source.ImportSource.Format;
 import io.kvasir.cli.transfer.source.InputFile.Read;
 import io.kvasir.model.item.AttributeValue;

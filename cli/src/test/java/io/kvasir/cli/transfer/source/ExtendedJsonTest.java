@@ -3,9 +3,9 @@ package io.kvasir.cli.transfer.source;
 import static io.kvasir.cli.transfer.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.ImportSource.Format;
 import io.kvasir.cli.transfer.source.InputFile.Read;
 import io.kvasir.model.item.AttributeValue;

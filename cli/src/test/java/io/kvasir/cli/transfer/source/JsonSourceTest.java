@@ -89,9 +89,9 @@ class JsonSourceTest {
 
     /// Without the key: the import rejects it.
     private static Item shop() {
-        return io.kvasir.cli.json.JsonItems.read(
+        return io.kvasir.archive.json.JsonItems.read(
                 "{\"shop\":\"Red\",\"orders\":[{\"id\":\"inner\",\"qty\":2}]}",
-                io.kvasir.cli.json.JsonFormat.PLAIN);
+                io.kvasir.archive.json.JsonFormat.PLAIN);
     }
 
     @Test

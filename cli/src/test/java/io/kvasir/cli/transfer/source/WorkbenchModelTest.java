@@ -4,9 +4,9 @@ import static io.kvasir.cli.transfer.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.json.JsonFormat;
-import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.transfer.source.InputFile.Read;
 import io.kvasir.client.TableIndex;
 import io.kvasir.model.key.KeySchema;

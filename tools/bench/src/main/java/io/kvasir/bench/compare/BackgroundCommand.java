@@ -1,10 +1,10 @@
 package io.kvasir.bench.compare;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.bench.load.Window;
 import io.kvasir.bench.servers.KvasirServers;
 import io.kvasir.bench.servers.Variant;
-import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;

@@ -1,11 +1,11 @@
 package io.kvasir.bench.compare;
 
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.bench.servers.KvasirServers;
 import io.kvasir.bench.servers.Site;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.servers.Targets;
 import io.kvasir.bench.servers.Variant;
-import io.kvasir.cli.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;

@@ -1,6 +1,6 @@
 package io.kvasir.bench.compare;
 
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import java.util.Locale;
 import java.util.SequencedMap;
