@@ -1,7 +1,7 @@
 package io.kvasir.cli.cluster;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvasir.cli.json.JsonItems;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.WatchOption;

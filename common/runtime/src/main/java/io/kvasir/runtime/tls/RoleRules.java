@@ -13,15 +13,19 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.kvasir.proto.internal.v1.ControlPeersGrpc;
 import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
+import io.kvasir.proto.internal.v1.InspectionGrpc;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.v1.ClusterGrpc;
+import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.TablesGrpc;
 import java.security.cert.X509Certificate;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -33,26 +37,47 @@ final class RoleRules extends ServerTransportFilter implements ServerInterceptor
 
     private static final Map<String, Role> SERVICES =
             Map.of(
-                    HealthGrpc.SERVICE_NAME, Role.ROUTER,
-                    ServerReflectionGrpc.SERVICE_NAME, Role.ROUTER,
-                    TablesGrpc.SERVICE_NAME, Role.ROUTER,
-                    ClusterGrpc.SERVICE_NAME, Role.ROUTER,
-                    ControlPlaneGrpc.SERVICE_NAME, Role.MEMBER,
-                    ControlPeersGrpc.SERVICE_NAME, Role.MEMBER,
-                    ReplicaTransferGrpc.SERVICE_NAME, Role.MEMBER);
+                    HealthGrpc.SERVICE_NAME,
+                    Role.ROUTER,
+                    ServerReflectionGrpc.SERVICE_NAME,
+                    Role.ROUTER,
+                    TablesGrpc.SERVICE_NAME,
+                    Role.ROUTER,
+                    ClusterGrpc.SERVICE_NAME,
+                    Role.ROUTER,
+                    MaintenanceGrpc.SERVICE_NAME,
+                    Role.ROUTER,
+                    InspectionGrpc.SERVICE_NAME,
+                    Role.MEMBER,
+                    ControlPlaneGrpc.SERVICE_NAME,
+                    Role.MEMBER,
+                    ControlPeersGrpc.SERVICE_NAME,
+                    Role.MEMBER,
+                    ReplicaTransferGrpc.SERVICE_NAME,
+                    Role.MEMBER);
 
-    private static final Map<String, Role> METHODS =
-            Map.of(
-                    StorageGrpc.getReadMethod().getFullMethodName(), Role.ROUTER,
-                    StorageGrpc.getWriteMethod().getFullMethodName(), Role.ROUTER,
-                    StorageGrpc.getWriteManyMethod().getFullMethodName(), Role.ROUTER,
-                    StorageGrpc.getTransactMethod().getFullMethodName(), Role.ROUTER,
-                    StorageGrpc.getListLocksMethod().getFullMethodName(), Role.ROUTER,
-                    StorageGrpc.getListShardsMethod().getFullMethodName(), Role.ROUTER,
-                    StorageGrpc.getReadChangesMethod().getFullMethodName(), Role.ROUTER,
-                    StorageGrpc.getListChangedMethod().getFullMethodName(), Role.ROUTER,
-                    StorageGrpc.getPassFeedMethod().getFullMethodName(), Role.ROUTER,
-                    StorageGrpc.getFeedMethod().getFullMethodName(), Role.MEMBER);
+    private static final Map<String, Role> METHODS = methods();
+
+    private static Map<String, Role> methods() {
+        Map<String, Role> roles = new HashMap<>();
+        Stream.of(
+                        StorageGrpc.getReadMethod(),
+                        StorageGrpc.getWriteMethod(),
+                        StorageGrpc.getWriteManyMethod(),
+                        StorageGrpc.getTransactMethod(),
+                        StorageGrpc.getListLocksMethod(),
+                        StorageGrpc.getListShardsMethod(),
+                        StorageGrpc.getReadChangesMethod(),
+                        StorageGrpc.getListChangedMethod(),
+                        StorageGrpc.getPassFeedMethod(),
+                        StorageGrpc.getCutMethod(),
+                        StorageGrpc.getReadLogMethod(),
+                        StorageGrpc.getBulkScanMethod(),
+                        StorageGrpc.getLoadMethod())
+                .forEach(method -> roles.put(method.getFullMethodName(), Role.ROUTER));
+        roles.put(StorageGrpc.getFeedMethod().getFullMethodName(), Role.MEMBER);
+        return Map.copyOf(roles);
+    }
 
     /// @return null if the method has no rule
     static @Nullable Role required(String fullMethodName) {
