@@ -1,9 +1,12 @@
 package io.kvasir.archive.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.base.Splitter;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,14 +27,17 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
             List.of("endpoint", "region", "credentials", "timeout", "key-file");
     private static final Pattern S3 = Pattern.compile("s3:(?://)?([\\w.-]+)(?:/(.*?))?/*");
 
-    /// Parses `file:DIRECTORY` or `s3://BUCKET/PREFIX`, followed by options as in `?a=1&b=2`.
-    /// Nothing is percent-decoded, and the store is not accessed.
+    /// Parses `file:DIRECTORY` or `s3://BUCKET/PREFIX`, followed by options as in `?a=1&b=2`. Only
+    /// the path of a `file:///` URI is percent-decoded. The store is not accessed.
     ///
     /// @throws InvalidArgumentException if the location is invalid; the message does not quote it,
     ///   because it could hold a secret
     public static Archive parse(String name, String location) {
         String[] parts = location.split("\\?", 2);
-        String directory = parts[0].replaceFirst("^file:(//(?=/))?", "");
+        String directory =
+                parts[0].startsWith("file:///")
+                        ? decoded(name, parts[0].substring("file://".length()))
+                        : parts[0].replaceFirst("^file:", "");
         boolean isDirectory =
                 parts[0].startsWith("file:") && !directory.isEmpty() && !directory.startsWith("//");
         Matcher s3 = S3.matcher(parts[0]);
@@ -53,6 +59,14 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
                                 Objects.requireNonNullElse(s3.group(2), ""),
                                 options),
                 Optional.ofNullable(options.get("key-file")).map(Path::of));
+    }
+
+    private static String decoded(String name, String path) {
+        try {
+            return URLDecoder.decode(path.replace("+", "%2B"), UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw invalid(name, "write % as %25 in a file:/// URI");
+        }
     }
 
     private static ObjectStore s3(

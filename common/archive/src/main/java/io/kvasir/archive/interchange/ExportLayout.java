@@ -1,0 +1,183 @@
+package io.kvasir.archive.interchange;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import com.google.common.io.BaseEncoding;
+import io.kvasir.archive.store.ObjectKeys;
+import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.proto.internal.v1.ExportRequest;
+import io.kvasir.proto.internal.v1.ExportState;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// The objects of an export, as DynamoDB names and writes them. Keys and contents depend only on
+/// the export and the file number, so a repeated write changes nothing.
+public final class ExportLayout {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
+    private static final Pattern METADATA =
+            Pattern.compile("(.*/)?(_started|manifest-(summary|files)\\.(json|md5|checksum))");
+    private static final Pattern DATA_FILE =
+            Pattern.compile("\"dataFileS3Key\"\\s*:\\s*\"[^\"]*/([^\"/]+)\"");
+    private static final String FILES = "manifest-files.json";
+    private static final int OBJECT_BYTES_MAX = 32 << 20;
+
+    private final String id;
+    private final ExportRequest request;
+    private final String root;
+
+    /// @throws InvalidArgumentException if the request's prefix is not allowed
+    public ExportLayout(String id, ExportRequest request) {
+        String prefix = request.getPrefix();
+        this.id = id;
+        this.request = request;
+        this.root = prefix + (prefix.isEmpty() || prefix.endsWith("/") ? "" : "/") + "AWSDynamoDB/";
+        ObjectKeys.checkPrefix(prefix);
+        ObjectKeys.check(dataKey(0));
+        ObjectKeys.check(summaryKey());
+    }
+
+    public String arn() {
+        return request.getTableArn() + "/export/" + id;
+    }
+
+    public String summaryKey() {
+        return key("manifest-summary.json");
+    }
+
+    public void start(ObjectStore store) throws IOException {
+        store.put(key("_started"), new byte[0]);
+    }
+
+    /// Stores a data file. The first has the number 0.
+    public void write(ObjectStore store, int number, ExportFile file) throws IOException {
+        store.put(dataKey(number), file.finish());
+    }
+
+    /// Stores the manifests, the summary last: readers take it as the sign of a complete export.
+    public void finish(ObjectStore store, ExportState export, Instant start, Instant end)
+            throws IOException {
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < export.getFileRecordsCount(); i++) {
+            // Reading the files back keeps their checksums out of the job state, whose size is
+            // limited.
+            byte[] md5 = md5(store.get(dataKey(i), OBJECT_BYTES_MAX));
+            lines.append(
+                            JSON.createObjectNode()
+                                    .put("itemCount", export.getFileRecords(i))
+                                    .put("md5Checksum", Base64.getEncoder().encodeToString(md5))
+                                    .put("etag", HexFormat.of().formatHex(md5))
+                                    .put("dataFileS3Key", dataKey(i)))
+                    .append('\n');
+        }
+        writeManifest(store, "manifest-files", lines.toString());
+        writeManifest(store, "manifest-summary", summary(export, start, end).toString());
+    }
+
+    private ObjectNode summary(ExportState export, Instant start, Instant end) {
+        boolean isIncremental = request.hasFromMillis();
+        ObjectNode summary =
+                JSON.createObjectNode()
+                        .put("version", isIncremental ? "2023-08-01" : "2020-06-30")
+                        .put("exportArn", arn())
+                        .put("startTime", TIME.format(start))
+                        .put("endTime", TIME.format(end))
+                        .put("tableArn", request.getTableArn())
+                        .put("tableId", export.getTo().getTable().getId());
+        if (isIncremental) {
+            summary.put(
+                    "exportFromTime", TIME.format(Instant.ofEpochMilli(request.getFromMillis())));
+        }
+        summary.put(
+                        isIncremental ? "exportToTime" : "exportTime",
+                        TIME.format(Instant.ofEpochMilli(export.getToMillis())))
+                .put("s3Bucket", request.getBucket())
+                .put("s3Prefix", request.getPrefix().isEmpty() ? null : request.getPrefix())
+                .put("s3SseAlgorithm", "AES256")
+                .putNull("s3SseKmsKeyId")
+                .put("manifestFilesS3Key", key(FILES))
+                .put("billedSizeBytes", export.getItemBytes())
+                .put("itemCount", export.getItems())
+                .put("outputFormat", "DYNAMODB_JSON");
+        if (isIncremental) {
+            summary.put("outputView", request.getView());
+        }
+        return summary.put("exportType", type());
+    }
+
+    public String type() {
+        return request.hasFromMillis() ? "INCREMENTAL_EXPORT" : "FULL_EXPORT";
+    }
+
+    private void writeManifest(ObjectStore store, String name, String text) throws IOException {
+        byte[] content = text.getBytes(UTF_8);
+        store.put(key(name + ".md5"), Base64.getEncoder().encode(md5(content)));
+        store.put(key(name + ".json"), content);
+    }
+
+    /// Whether an object is a manifest or marker of an export, and therefore holds no items.
+    public static boolean isMetadata(String key) {
+        return METADATA.matcher(key).matches();
+    }
+
+    /// The first data file that a manifest among the objects lists, but that is not among them.
+    public static Optional<String> missingFile(ObjectStore store, List<ObjectStore.Entry> objects)
+            throws IOException {
+        Set<String> names =
+                objects.stream()
+                        .map(object -> object.key().substring(object.key().lastIndexOf('/') + 1))
+                        .collect(Collectors.toSet());
+        for (ObjectStore.Entry object : objects) {
+            if (object.key().endsWith(FILES) && object.bytes() <= OBJECT_BYTES_MAX) {
+                Optional<String> missing =
+                        DATA_FILE
+                                .matcher(
+                                        new String(
+                                                store.get(object.key(), OBJECT_BYTES_MAX), UTF_8))
+                                .results()
+                                .map(file -> file.group(1))
+                                .filter(name ->
+                                        !names.contains(name)
+                                                && !names.contains(name.replace(".gz", "")))
+                                .findFirst();
+                if (missing.isPresent()) {
+                    return missing;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private String key(String name) {
+        return root + id + "/" + name;
+    }
+
+    private String dataKey(int number) {
+        String name =
+                "data/"
+                        + BaseEncoding.base32()
+                                .lowerCase()
+                                .omitPadding()
+                                .encode(md5((id + "/" + number).getBytes(UTF_8)))
+                        + ".json.gz";
+        return request.hasFromMillis() ? root + name : key(name);
+    }
+
+    @SuppressWarnings("deprecation") // The format prescribes MD5.
+    private static byte[] md5(byte[] content) {
+        return Hashing.md5().hashBytes(content).asBytes();
+    }
+}

@@ -1,0 +1,158 @@
+package io.kvasir.archive.interchange;
+
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
+import io.kvasir.archive.text.RecordSource;
+import io.kvasir.archive.text.SourceRecord;
+import io.kvasir.archive.text.StrictGzipStream;
+import io.kvasir.archive.text.TextEncoding;
+import io.kvasir.archive.text.TextLines;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.AttributeValue.MapValue;
+import io.kvasir.proto.internal.v1.ImportRequest;
+import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A reader of one object of an import. Malformed content yields bad records; only a failure of the
+/// store throws, because only that is worth a retry.
+public final class ImportObject implements RecordSource, AutoCloseable {
+    /// Fits the DynamoDB JSON of any item.
+    private static final int LINE_CHARS_MAX = 4 * 1024 * 1024;
+
+    private static final int HEAD_BYTES = 4;
+
+    private final Stored stored;
+    private final ImportRequest request;
+    private InputStream content;
+    private @Nullable RecordSource records;
+    private long line;
+
+    public ImportObject(InputStream object, ImportRequest request) {
+        this.stored = new Stored(object);
+        this.content = new BufferedInputStream(stored);
+        this.request = request;
+    }
+
+    @Override
+    public Optional<SourceRecord> next() throws IOException {
+        try {
+            if (records == null) {
+                records = open();
+            }
+            Optional<SourceRecord> record = records.next();
+            line = record.map(SourceRecord::line).orElse(line);
+            return record;
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        } catch (IOException e) {
+            records = Optional::empty;
+            return Optional.of(
+                    new SourceRecord.Bad(
+                            line + 1,
+                            "the rest of the object is skipped: "
+                                    + Objects.requireNonNullElse(e.getMessage(), "unexpected end"),
+                            ""));
+        }
+    }
+
+    /// The number of stored bytes that were read.
+    public long position() {
+        return stored.position;
+    }
+
+    private RecordSource open() throws IOException {
+        String magic = HexFormat.of().formatHex(head());
+        String compression =
+                magic.startsWith("1f8b")
+                        ? "GZIP"
+                        : magic.equals("28b52ffd") ? "ZSTD" : request.getCompression();
+        content =
+                switch (compression) {
+                    case "GZIP" -> new BufferedInputStream(StrictGzipStream.of(content));
+                    case "ZSTD" -> new BufferedInputStream(new ZstdInputStreamNoFinalizer(content));
+                    default -> content;
+                };
+        Reader text = TextEncoding.of(head()).reader(content);
+        if (request.getFormat().equals("CSV")) {
+            return new CsvItems(text, request);
+        }
+        TextLines lines = new TextLines(text, LINE_CHARS_MAX);
+        return () -> {
+            Optional<TextLines.TextLine> next;
+            do {
+                next = lines.next();
+            } while (next.isPresent() && !next.get().isTooLong() && next.get().text().isBlank());
+            return next.map(ImportObject::record);
+        };
+    }
+
+    private byte[] head() throws IOException {
+        content.mark(HEAD_BYTES);
+        byte[] head = content.readNBytes(HEAD_BYTES);
+        content.reset();
+        return head;
+    }
+
+    private static SourceRecord record(TextLines.TextLine line) {
+        try {
+            if (line.isTooLong()) {
+                throw new InvalidArgumentException(
+                        "the line is longer than " + LINE_CHARS_MAX + " characters");
+            }
+            if (!(JsonItems.readValue(readable(line.text())) instanceof MapValue(var members)
+                    && members.get("Item") instanceof MapValue item)) {
+                throw new InvalidArgumentException(
+                        "each line must be {\"Item\":{...}}, as in a full export");
+            }
+            return new SourceRecord.Good(line.number(), JsonItems.item(item, JsonFormat.DYNAMODB));
+        } catch (InvalidArgumentException e) {
+            return new SourceRecord.Bad(line.number(), String.valueOf(e.getMessage()), "");
+        }
+    }
+
+    static String readable(String text) {
+        if (TextEncoding.isUnreadable(text)) {
+            throw new InvalidArgumentException("the text is not UTF-8");
+        }
+        return text;
+    }
+
+    @Override
+    public void close() throws IOException {
+        content.close();
+    }
+
+    /// The object's bytes. Its failures are unchecked, so that decoders pass them on unchanged.
+    private static final class Stored extends FilterInputStream {
+        private long position;
+
+        Stored(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) {
+            try {
+                int count = in.read(into, offset, length);
+                position += Math.max(0, count);
+                return count;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public int available() {
+            return 0;
+        }
+    }
+}
