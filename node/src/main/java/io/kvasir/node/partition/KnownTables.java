@@ -43,6 +43,10 @@ public record KnownTables(
         return rules(keyspace).flatMap(TableRules::expiry);
     }
 
+    public BulkRules bulk(KeyspaceId keyspace) {
+        return rules(keyspace).map(TableRules::bulk).orElse(BulkRules.NONE);
+    }
+
     /// Returns the local indexes whose pointers are maintained, in any state.
     public List<Index> localIndexes(KeyspaceId keyspace) {
         return rules(keyspace).map(TableRules::localIndexes).orElse(List.of());

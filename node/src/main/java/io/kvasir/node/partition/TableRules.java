@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A table's TTL, index and stream configuration, as replicated in a partition's log. Stored under
-/// the table's keyspace as a checksum followed by a `kvasir.internal.v1.TableRules`.
+/// A table's TTL, index, stream and log configuration, as replicated in a partition's log. Stored
+/// under the table's keyspace as a checksum followed by a `kvasir.internal.v1.TableRules`.
 ///
 /// @param version increases with each change by the control plane
 /// @param expiry empty if TTL is disabled
@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param feeds the progress of each global index
 /// @param sessions the sessions that may write to the keyspace, if it is that of a global index
 /// @param streams the table's streams
+/// @param bulk the rules for backups, imports and global tables
 public record TableRules(
         long version,
         Optional<ExpiryRule> expiry,
@@ -35,7 +36,8 @@ public record TableRules(
         List<String> keyAttributes,
         List<FeedProgress> feeds,
         FeedSessions sessions,
-        TableStreams streams) {
+        TableStreams streams,
+        BulkRules bulk) {
     static final Bytes PREFIX = PartitionState.meta("rules/");
 
     /// The rules of a keyspace for which the control plane has assigned none.
@@ -70,23 +72,32 @@ public record TableRules(
                 keyAttributes,
                 List.of(),
                 FeedSessions.NONE,
-                TableStreams.NONE);
+                TableStreams.NONE,
+                BulkRules.NONE);
     }
 
     public TableRules with(Optional<ExpiryRule> other) {
-        return new TableRules(version, other, indexes, keyAttributes, feeds, sessions, streams);
+        return new TableRules(
+                version, other, indexes, keyAttributes, feeds, sessions, streams, bulk);
     }
 
     public TableRules with(List<FeedProgress> other) {
-        return new TableRules(version, expiry, indexes, keyAttributes, other, sessions, streams);
+        return new TableRules(
+                version, expiry, indexes, keyAttributes, other, sessions, streams, bulk);
     }
 
     public TableRules with(FeedSessions other) {
-        return new TableRules(version, expiry, indexes, keyAttributes, feeds, other, streams);
+        return new TableRules(version, expiry, indexes, keyAttributes, feeds, other, streams, bulk);
     }
 
     public TableRules with(TableStreams other) {
-        return new TableRules(version, expiry, indexes, keyAttributes, feeds, sessions, other);
+        return new TableRules(
+                version, expiry, indexes, keyAttributes, feeds, sessions, other, bulk);
+    }
+
+    public TableRules with(BulkRules other) {
+        return new TableRules(
+                version, expiry, indexes, keyAttributes, feeds, sessions, streams, other);
     }
 
     public List<Index> localIndexes() {
@@ -132,7 +143,8 @@ public record TableRules(
                         ? TableStreams.NONE
                         : new TableStreams(
                                 wire.getStreamsList().stream().map(StreamRule::fromWire).toList(),
-                                wire.getTrimmed()));
+                                wire.getTrimmed()),
+                BulkRules.fromWire(wire));
     }
 
     private static ExpiryRule fromWire(io.kvasir.proto.internal.v1.ExpiryRule wire) {
@@ -154,6 +166,7 @@ public record TableRules(
         sessions.open().forEach(session -> wire.addSessions(session.toWire()));
         streams.all().forEach(stream -> wire.addStreams(stream.toWire()));
         wire.setTrimmed(streams.trimmed());
+        bulk.addTo(wire);
         expiry.ifPresent(rule -> {
             ExpiryWalk.Builder walk = ExpiryWalk.newBuilder().setDone(rule.walk().isEmpty());
             rule.walk().ifPresent(next -> walk.setNext(ItemCodec.toWire(next)));

@@ -2,18 +2,13 @@ package io.kvasir.node.proposer;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.key.GlobalKey;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.EvaluationContext;
-import io.kvasir.node.partition.evaluation.ItemChanges;
-import io.kvasir.node.partition.index.LocalIndexPointers;
-import io.kvasir.node.partition.ttl.Expiry;
+import io.kvasir.node.partition.evaluation.WriteAdmission;
 import io.kvasir.node.proposer.Submission.Operation;
-import io.kvasir.node.store.Mutation;
-import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,44 +34,20 @@ final class OperationEvaluator {
             PartitionState state,
             boolean mayLock,
             Function<Bytes, @Nullable Bytes> view) {
-        Commands.Result written =
-                Commands.evaluate(
-                        command,
-                        new EvaluationContext(
-                                version,
-                                leaderClock.nowMs(),
-                                seenBy(command, state, view),
-                                state.locks() > 0 || mayLock,
-                                state.tables()));
-        return state.tables().rules().isEmpty()
-                ? written
-                : new Commands.Result(
-                        written.outcome(),
-                        withDerivedMutations(state, view, version, written.mutations()));
-    }
-
-    /// Returns the view for a command, which hides expired items unless the command includes them.
-    private Function<Bytes, @Nullable Bytes> seenBy(
-            Command command, PartitionState state, Function<Bytes, @Nullable Bytes> view) {
-        return state.tables().rules().isEmpty() || command.withExpired()
-                ? view
-                : Expiry.hidingExpired(state.tables(), clock.expirySeconds().getAsLong(), view);
-    }
-
-    private List<Mutation> withDerivedMutations(
-            PartitionState state,
-            Function<Bytes, @Nullable Bytes> view,
-            long version,
-            List<Mutation> written) {
-        List<Mutation> mutations = LocalIndexPointers.withPointers(state.tables(), written, view);
-        mutations =
-                Expiry.withIndexEntries(
-                        state.tables(), clock.expirySeconds().getAsLong(), mutations);
-        return ItemChanges.withChangeRecords(state.tables(), version, false, mutations, view);
+        return Commands.evaluateWithRules(
+                command,
+                new EvaluationContext(
+                        version,
+                        leaderClock.nowMs(),
+                        view,
+                        state.locks() > 0 || mayLock,
+                        state.tables()),
+                state.tables().rules().isEmpty() ? 0 : clock.expirySeconds().getAsLong());
     }
 
     /// Returns the failure of an operation that must not be evaluated, or null if it may be.
-    @Nullable WriteOutcome rejection(Operation operation, PartitionState state, long nowNanos) {
+    @Nullable WriteOutcome rejection(
+            Operation operation, PartitionState state, long nowNanos, long wallMs) {
         if (operation.deadlineNanos - nowNanos <= 0) {
             metrics.expired.increment();
             return WriteOutcome.Failed.of(
@@ -90,16 +61,6 @@ final class OperationEvaluator {
         if (state.isSealed()) {
             return WriteFailures.rejected("partition " + state.partition() + " is being merged");
         }
-        for (Bytes key : operation.command.keys()) {
-            if (!state.range().contains(key)) {
-                return WriteOutcome.Failed.of(
-                        ErrorCode.WRONG_PARTITION,
-                        "partition " + state.partition() + " does not hold key " + key);
-            }
-            if (operation.command.startsWork() && state.isDropped(GlobalKey.keyspaceOf(key))) {
-                return WriteOutcome.Failed.of(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
-            }
-        }
-        return null;
+        return WriteAdmission.rejection(operation.command, state, wallMs);
     }
 }

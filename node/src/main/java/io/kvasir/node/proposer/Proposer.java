@@ -4,7 +4,9 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.command.Command;
+import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
+import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
@@ -146,6 +148,12 @@ public final class Proposer {
                         reply -> new StepReply(reply.outcomes().getFirst(), reply.appliedIndex()));
     }
 
+    /// @return completes with one outcome per command, never exceptionally
+    public CompletableFuture<List<CommandOutcome>> load(
+            List<LoadCommand> commands, long deadlineNanos) {
+        return submitted(commands, deadlineNanos).thenApply(Submission.Reply::outcomes);
+    }
+
     private CompletableFuture<Submission.Reply> submitted(
             List<? extends Command> commands, long deadlineNanos) {
         Submission submission = new Submission(commands, deadlineNanos);
@@ -185,6 +193,11 @@ public final class Proposer {
     /// Returns the clock that timestamps tokens, locks and transaction records.
     public LeaderClock clock() {
         return leaderClock;
+    }
+
+    /// Returns the cluster time that dates versions, in milliseconds since 1970.
+    public long wallMillis() {
+        return clock.wallMillis().getAsLong();
     }
 
     /// Returns the time for TTL, in seconds since 1970, or 0 if unknown.
@@ -427,9 +440,10 @@ public final class Proposer {
                 next = peek()) {
             // Read the clock for each operation: with a slow disk, some arrived after this loop
             // began.
-            WriteOutcome early = evaluator.rejection(next, state, clock.nanos().getAsLong());
+            long wallMs = clock.wallMillis().getAsLong();
+            WriteOutcome early =
+                    evaluator.rejection(next, state, clock.nanos().getAsLong(), wallMs);
             if (early == null) {
-                long wallMs = clock.wallMillis().getAsLong();
                 long version = HybridTime.next(hybridTime, next.command.observedVersion(), wallMs);
                 Commands.Result evaluation =
                         evaluator.evaluate(

@@ -44,7 +44,8 @@ final class ChangeLogEnds {
         return waiting.until(
                 () -> {
                     PartitionState now = state.get();
-                    return latest.getOrDefault(table, 0L) > version
+                    // A merge copies in records that are ahead of this partition.
+                    return Math.min(latest.getOrDefault(table, 0L), now.hybridTime()) > version
                             || !now.epoch().equals(before.epoch())
                             || now.isSealed()
                             || !streams(now, table).equals(streams);

@@ -85,7 +85,7 @@ final class TokenSweeps {
         return stopped && piece.expired.size() > KEYS_PER_SWEEP_MAX / 2 && isDone(deleted);
     }
 
-    private static boolean isDone(CompletableFuture<Boolean> deleted) {
+    static boolean isDone(CompletableFuture<Boolean> deleted) {
         return deleted.completeOnTimeout(false, DELETION_SECONDS_MAX, TimeUnit.SECONDS).join();
     }
 

@@ -8,6 +8,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.IndexUnits;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
+import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.command.TransactionAnswer;
 import io.kvasir.node.partition.command.TransactionAnswer.ActionResult;
 import io.kvasir.node.partition.command.TransactionStep;
@@ -144,7 +145,10 @@ public final class Steps {
                             failed.code() == ErrorCode.NOT_LEADER
                                     ? notLeader
                                     : Failures.of(failed));
-            case WriteOutcome.Done _, WriteOutcome.Conflicted _, FeedStep.Answer _ ->
+            case WriteOutcome.Done _,
+                    WriteOutcome.Conflicted _,
+                    FeedStep.Answer _,
+                    LoadCommand.Loaded _ ->
                     throw new IllegalStateException(
                             "unexpected outcome of a transaction step: " + outcome);
         }

@@ -1,6 +1,7 @@
 package io.kvasir.node.service;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.error.ErrorCode;
@@ -22,20 +23,28 @@ import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.RequestKeyspaces;
+import io.kvasir.proto.internal.v1.BulkScanRequest;
+import io.kvasir.proto.internal.v1.BulkScanResponse;
 import io.kvasir.proto.internal.v1.ChangedKeysRequest;
 import io.kvasir.proto.internal.v1.ChangedKeysResponse;
+import io.kvasir.proto.internal.v1.CutRequest;
+import io.kvasir.proto.internal.v1.CutResponse;
 import io.kvasir.proto.internal.v1.FeedRequest;
 import io.kvasir.proto.internal.v1.FeedResponse;
 import io.kvasir.proto.internal.v1.ListLocksRequest;
 import io.kvasir.proto.internal.v1.ListLocksResponse;
 import io.kvasir.proto.internal.v1.ListShardsRequest;
 import io.kvasir.proto.internal.v1.ListShardsResponse;
+import io.kvasir.proto.internal.v1.LoadRequest;
+import io.kvasir.proto.internal.v1.LoadResponse;
 import io.kvasir.proto.internal.v1.Lock;
 import io.kvasir.proto.internal.v1.PassFeedRequest;
 import io.kvasir.proto.internal.v1.PassFeedResponse;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
 import io.kvasir.proto.internal.v1.ReadChangesResponse;
+import io.kvasir.proto.internal.v1.ReadLogRequest;
+import io.kvasir.proto.internal.v1.ReadLogResponse;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageError;
@@ -77,6 +86,10 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                     StorageGrpc.getPassFeedMethod().getFullMethodName(),
                     StorageGrpc.getListShardsMethod().getFullMethodName(),
                     StorageGrpc.getListChangedMethod().getFullMethodName(),
+                    StorageGrpc.getCutMethod().getFullMethodName(),
+                    StorageGrpc.getReadLogMethod().getFullMethodName(),
+                    StorageGrpc.getBulkScanMethod().getFullMethodName(),
+                    StorageGrpc.getLoadMethod().getFullMethodName(),
                     StorageGrpc.getReadChangesMethod().getFullMethodName());
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageService.class);
@@ -92,6 +105,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final Locks locks;
     private final FeedFence feeds;
     private final StreamReads streams;
+    private final BulkRequests bulk;
     private final ChangedKeys changedKeys;
     private final DiskReads reads;
     private final ReadAhead ahead;
@@ -129,6 +143,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.locks = new Locks(replicas);
         this.feeds = new FeedFence(replicas, access, reads, indexes);
         this.streams = new StreamReads(access, reads);
+        this.bulk = new BulkRequests(access, reads);
         this.changedKeys = new ChangedKeys(access, nanos);
         this.reads = reads;
         this.ahead = new ReadAhead(reads);
@@ -141,16 +156,10 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     public void read(ReadRequest request, StreamObserver<ReadResponse> observer) {
         String operation =
                 request.getConsistency() == Consistency.STRONG ? "read_strong" : "read_eventual";
-        ResponseMemory.Room room = unsent.room(observer);
         answer(
                 operation,
                 observer,
-                caller ->
-                        read(request, caller)
-                                .thenApply(response -> {
-                                    room.take(response.getSerializedSize());
-                                    return response;
-                                }),
+                budgeted(observer, caller -> read(request, caller)),
                 error -> ReadResponse.newBuilder().setError(error).build(),
                 ReadResponse::getError);
     }
@@ -251,18 +260,64 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     @Override
     public void readChanges(
             ReadChangesRequest request, StreamObserver<ReadChangesResponse> observer) {
-        ResponseMemory.Room room = unsent.room(observer);
         answer(
                 "read_changes",
                 observer,
-                caller ->
-                        streams.changes(request, caller)
-                                .thenApply(response -> {
-                                    room.take(response.getSerializedSize());
-                                    return response;
-                                }),
+                budgeted(observer, caller -> streams.changes(request, caller)),
                 error -> ReadChangesResponse.newBuilder().setError(error).build(),
                 ReadChangesResponse::getError);
+    }
+
+    @Override
+    public void cut(CutRequest request, StreamObserver<CutResponse> observer) {
+        answer(
+                "cut",
+                observer,
+                caller -> bulk.cut(request, caller),
+                error -> CutResponse.newBuilder().setError(error).build(),
+                CutResponse::getError);
+    }
+
+    @Override
+    public void readLog(ReadLogRequest request, StreamObserver<ReadLogResponse> observer) {
+        answer(
+                "read_log",
+                observer,
+                budgeted(observer, caller -> bulk.readLog(request, caller)),
+                error -> ReadLogResponse.newBuilder().setError(error).build(),
+                ReadLogResponse::getError);
+    }
+
+    @Override
+    public void bulkScan(BulkScanRequest request, StreamObserver<BulkScanResponse> observer) {
+        answer(
+                "bulk_scan",
+                observer,
+                budgeted(observer, caller -> bulk.scan(request, caller)),
+                error -> BulkScanResponse.newBuilder().setError(error).build(),
+                BulkScanResponse::getError);
+    }
+
+    @Override
+    public void load(LoadRequest request, StreamObserver<LoadResponse> observer) {
+        answer(
+                "load",
+                observer,
+                caller -> bulk.load(request, caller),
+                error -> LoadResponse.newBuilder().setError(error).build(),
+                LoadResponse::getError);
+    }
+
+    /// Charges the response of `work` to the memory budget until it is sent.
+    private <T extends MessageLite> Function<Caller, CompletableFuture<T>> budgeted(
+            StreamObserver<T> observer, Function<Caller, CompletableFuture<T>> work) {
+        ResponseMemory.Room room = unsent.room(observer);
+        return caller ->
+                work.apply(caller)
+                        .thenApply(response -> {
+                            room.take(response.getSerializedSize());
+                            return response;
+                        });
     }
 
     private <T> void answer(

@@ -25,7 +25,9 @@ public enum Space {
     /// Item counts of tables, by the first global key that each record covers.
     COUNT(0x80),
     /// Markers at the first global key of each partition that keeps counts.
-    COUNTED(0x81);
+    COUNTED(0x81),
+    /// The stamps of deleted items of global tables, by global key.
+    TOMBSTONE(0x90);
 
     private final byte prefix;
 

@@ -3,8 +3,9 @@ package io.kvasir.node.partition.command;
 import io.kvasir.model.Bytes;
 import java.util.List;
 
-/// A unit of evaluation on a leader: a write, a transaction step or a global index feed step.
-public sealed interface Command permits WriteCommand, TransactionStep, FeedStep {
+/// A unit of evaluation on a leader: a write, a load, a transaction step or a global index feed
+/// step.
+public sealed interface Command permits WriteCommand, TransactionStep, FeedStep, LoadCommand {
     /// The global keys that the partition must own.
     List<Bytes> keys();
 

@@ -1,4 +1,5 @@
 package io.kvasir.node.partition.command;
 
 /// The outcome of a `Command`.
-public sealed interface CommandOutcome permits WriteOutcome, TransactionAnswer, FeedStep.Answer {}
+public sealed interface CommandOutcome
+        permits WriteOutcome, TransactionAnswer, FeedStep.Answer, LoadCommand.Loaded {}

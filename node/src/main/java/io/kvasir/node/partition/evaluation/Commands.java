@@ -1,11 +1,15 @@
 package io.kvasir.node.partition.evaluation;
 
+import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
+import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.evaluation.TransactionEvaluator.StepEvaluation;
+import io.kvasir.node.partition.index.LocalIndexPointers;
+import io.kvasir.node.partition.ttl.Expiry;
 import io.kvasir.node.store.Mutation;
 import java.util.List;
 
@@ -31,6 +35,36 @@ public final class Commands {
                 yield new Result(evaluation.answer(), evaluation.mutations());
             }
             case FeedStep step -> FeedEvaluator.evaluate(step, context.version(), context.view());
+            case LoadCommand load -> LoadEvaluator.evaluate(load, context);
         };
+    }
+
+    /// Evaluates an admitted command, and adds the index entries, change records and tombstones
+    /// that its tables' rules require.
+    ///
+    /// @param expirySeconds the time for TTL, since 1970; 0 if unknown
+    public static Result evaluateWithRules(
+            Command command, EvaluationContext context, long expirySeconds) {
+        KnownTables tables = context.tables();
+        if (tables.rules().isEmpty()) {
+            return evaluate(command, context);
+        }
+        var view = context.view();
+        var seen = command.withExpired() ? view : Expiry.hidingExpired(tables, expirySeconds, view);
+        long version = context.version();
+        Result written =
+                evaluate(
+                        command,
+                        new EvaluationContext(
+                                version, context.nowMs(), seen, context.locks(), tables));
+        List<Mutation> mutations =
+                LocalIndexPointers.withPointers(tables, written.mutations(), view);
+        mutations = Expiry.withIndexEntries(tables, expirySeconds, mutations);
+        return new Result(
+                written.outcome(),
+                command instanceof LoadCommand load && load.isReplicated()
+                        ? ItemChanges.withReplicatedRecords(
+                                tables, version, load.state().stamp(), mutations, view)
+                        : ItemChanges.withChangeRecords(tables, version, false, mutations, view));
     }
 }

@@ -36,4 +36,10 @@ public record EvaluationContext(
                         .map(TableRules::indexes)
                         .orElse(List.of());
     }
+
+    /// Whether the item's table is a multi-active global table.
+    boolean isGlobal(Bytes globalKey) {
+        return !tables.rules().isEmpty()
+                && tables.bulk(GlobalKey.keyspaceOf(globalKey)).region().isPresent();
+    }
 }

@@ -8,9 +8,13 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.bulk.Tombstones;
+import io.kvasir.node.partition.format.KeyState;
+import io.kvasir.node.partition.format.Stamp;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.index.IndexEntry;
 import io.kvasir.node.partition.stream.ChangeRecord;
+import io.kvasir.node.partition.stream.LoggedChange;
 import io.kvasir.node.partition.stream.StreamRule;
 import io.kvasir.node.partition.stream.StreamedChange;
 import io.kvasir.node.partition.stream.StreamedChange.Kind;
@@ -19,6 +23,7 @@ import io.kvasir.node.store.Space;
 import io.kvasir.proto.AttributeFinder;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.ItemComparison;
+import io.kvasir.proto.internal.v1.LogRule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,21 +33,25 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The change capture for items. It records the changes that affect a global secondary index, and
-/// all changes to a table whose stream is enabled.
+/// all changes to a table with a stream or a change log. A global table's deletions also leave
+/// tombstones.
 public final class ItemChanges {
     private final KnownTables tables;
     private final long version;
     private final boolean expired;
+    private final @Nullable Stamp replicated;
     private final Function<Bytes, @Nullable Bytes> view;
 
     private ItemChanges(
             KnownTables tables,
             long version,
             boolean expired,
+            @Nullable Stamp replicated,
             Function<Bytes, @Nullable Bytes> view) {
         this.tables = tables;
         this.version = version;
         this.expired = expired;
+        this.replicated = replicated;
         this.view = view;
     }
 
@@ -59,7 +68,19 @@ public final class ItemChanges {
             Function<Bytes, @Nullable Bytes> view) {
         return tables.rules().isEmpty() || Safeguard.CHANGE_LOG.isOff()
                 ? mutations
-                : new ItemChanges(tables, version, expired, view).withChangeRecords(mutations);
+                : new ItemChanges(tables, version, expired, null, view)
+                        .withChangeRecords(mutations);
+    }
+
+    /// Like `withChangeRecords`, for the write of another region that has this stamp.
+    static List<Mutation> withReplicatedRecords(
+            KnownTables tables,
+            long version,
+            Stamp stamp,
+            List<Mutation> mutations,
+            Function<Bytes, @Nullable Bytes> view) {
+        return new ItemChanges(tables, version, stamp.expired(), stamp, view)
+                .withChangeRecords(mutations);
     }
 
     private List<Mutation> withChangeRecords(List<Mutation> mutations) {
@@ -68,35 +89,67 @@ public final class ItemChanges {
             result.add(mutation);
             switch (mutation) {
                 case Mutation.Put(Bytes key, Bytes value) when Space.ITEM.holds(key) ->
-                        changeRecord(key, value).ifPresent(result::add);
-                case Mutation.Delete(Bytes key, _) when Space.ITEM.holds(key) ->
-                        changeRecord(key, null).ifPresent(result::add);
+                        capture(key, value, 0, result);
+                case Mutation.Delete(Bytes key, long deletedAt) when Space.ITEM.holds(key) ->
+                        capture(key, null, deletedAt, result);
                 default -> {}
             }
         }
         return result.size() == mutations.size() ? mutations : result;
     }
 
-    private Optional<Mutation> changeRecord(Bytes key, @Nullable Bytes after) {
+    /// @param deletedAt the version of a deletion
+    private void capture(Bytes key, @Nullable Bytes after, long deletedAt, List<Mutation> into) {
         Bytes globalKey = Space.inner(key);
-        Optional<TableRules> known = tables.rules(GlobalKey.keyspaceOf(globalKey));
-        if (known.isEmpty()) {
-            return Optional.empty();
+        TableRules rules = tables.rules(GlobalKey.keyspaceOf(globalKey)).orElse(null);
+        if (rules == null) {
+            return;
         }
-        TableRules rules = known.get();
         Optional<StreamRule> stream = rules.streams().current();
-        if (stream.isEmpty() && rules.globalIndexes().isEmpty()) {
-            return Optional.empty();
+        Optional<LogRule> log = rules.bulk().log();
+        boolean compares = stream.isPresent() || !rules.globalIndexes().isEmpty();
+        if (!compares && log.isEmpty()) {
+            return;
         }
-        StoredItem oldItem = stored(key, view.apply(key));
+        // The log alone leaves a blind put blind.
+        boolean needsOld = compares || expired || log.orElseThrow().getOldImages();
+        StoredItem oldItem = needsOld ? stored(key, view.apply(key)) : null;
         StoredItem newItem = stored(key, after);
         List<ChangeRecord.Left> left = left(rules, globalKey, oldItem, newItem);
         Optional<StreamedChange> streamed =
                 stream.filter(_ -> !isSame(oldItem, newItem))
                         .map(rule -> streamed(rules, rule, oldItem, newItem));
-        return left.isEmpty() && streamed.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new ChangeRecord(globalKey, version, left, streamed).mutation());
+        Optional<LoggedChange> logged = log.map(rule -> logged(rule, oldItem, newItem, deletedAt));
+        if (!left.isEmpty() || streamed.isPresent() || logged.isPresent()) {
+            into.add(new ChangeRecord(globalKey, version, left, streamed, logged).mutation());
+        }
+        if (newItem == null && rules.bulk().region().isPresent()) {
+            into.add(Tombstones.put(globalKey, deletion(oldItem, deletedAt)));
+        }
+    }
+
+    private LoggedChange logged(
+            LogRule rule,
+            @Nullable StoredItem oldItem,
+            @Nullable StoredItem newItem,
+            long deletedAt) {
+        KeyState state =
+                newItem == null
+                        ? KeyState.deleted(deletion(oldItem, deletedAt))
+                        : KeyState.of(newItem);
+        // A client's write is stamped with its commit version, also in a transaction.
+        long commit = replicated == null && !expired ? state.stamp().version() : version;
+        return new LoggedChange(
+                state, commit, rule.getOldImages(), image(oldItem, rule.getOldImages()));
+    }
+
+    private Stamp deletion(@Nullable StoredItem oldItem, long deletedAt) {
+        if (replicated != null) {
+            return replicated;
+        }
+        return expired && oldItem != null
+                ? new Stamp(oldItem.version(), oldItem.origin(), true)
+                : new Stamp(deletedAt, Stamp.LOCAL, false);
     }
 
     private static @Nullable StoredItem stored(Bytes key, @Nullable Bytes value) {

@@ -124,8 +124,7 @@ public final class WriteEvaluator {
                                     case Change.Put put -> put(command, put, context, key, before);
                                     case Change.Update update ->
                                             update(command, update, context, key, before);
-                                    case Change.Delete _ ->
-                                            delete(command, context.version(), key, before);
+                                    case Change.Delete _ -> delete(command, context, key, before);
                                 }));
     }
 
@@ -273,14 +272,18 @@ public final class WriteEvaluator {
         return item.isEmpty() ? Optional.empty() : Optional.of(bytes(item));
     }
 
-    private static Evaluation delete(WriteCommand command, long version, Bytes key, Before before) {
+    private static Evaluation delete(
+            WriteCommand command, EvaluationContext context, Bytes key, Before before) {
+        long version = context.version();
+        // In a global table, an earlier put may still be on its way from another region.
+        boolean changes = before.exists() || context.isGlobal(command.key());
         Optional<Bytes> returned =
                 command.returned() == ReturnedAttributes.NONE
                         ? Optional.empty()
                         : before.attributes();
         return new Evaluation(
                 new WriteOutcome.Done(version, before.sizeBytes(), 0, returned),
-                before.exists() ? List.of(new Mutation.Delete(key, version)) : List.of());
+                changes ? List.of(new Mutation.Delete(key, version)) : List.of());
     }
 
     private static Evaluation failed(

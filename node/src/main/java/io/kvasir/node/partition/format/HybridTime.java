@@ -7,7 +7,7 @@ public final class HybridTime {
 
     /// A remote time further ahead than this is ignored. Otherwise, a clock that is a day ahead
     /// would spread to every partition through transactions.
-    static final long LEAD_MS_MAX = 60_000;
+    public static final long LEAD_MS_MAX = 60_000;
 
     private HybridTime() {}
 

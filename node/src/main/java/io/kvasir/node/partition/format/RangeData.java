@@ -21,7 +21,8 @@ public enum RangeData {
     LOCK,
     TOKEN,
     COUNT,
-    COUNTED;
+    COUNTED,
+    TOMBSTONE;
 
     /// Returns the store key range of this kind, or null if no record can belong to the range
     /// alone.
@@ -37,6 +38,7 @@ public enum RangeData {
             case TOKEN -> TokenKey.range(range);
             case COUNT -> Space.COUNT.range(range);
             case COUNTED -> Space.COUNTED.range(range);
+            case TOMBSTONE -> Space.TOMBSTONE.range(range);
         };
     }
 
@@ -50,7 +52,7 @@ public enum RangeData {
     /// are small, and a replica would mistake the deletion of a neighbour's lock for one of its
     /// own.
     public boolean isCopiedAhead() {
-        return this == ITEM || this == LOCAL_INDEX || this == TOKEN;
+        return this == ITEM || this == LOCAL_INDEX || this == TOKEN || this == TOMBSTONE;
     }
 
     /// Returns the store key ranges of all data that belongs to a range of global keys.

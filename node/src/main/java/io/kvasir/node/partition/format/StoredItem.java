@@ -10,11 +10,21 @@ import java.nio.ByteBuffer;
 ///
 /// @param version the hybrid time of the write
 /// @param sizeBytes the size by DynamoDB's rules
-public record StoredItem(long version, int sizeBytes, Bytes attributes) {
+/// @param origin the number of the region that accepted the write; 0 for this cluster
+public record StoredItem(long version, int sizeBytes, Bytes attributes, int origin) {
     private static final int FORMAT = 1;
     private static final int NO_FLAGS = 0;
-    private static final int LOCAL_REGION = 0;
+
     public static final int HEADER_BYTES = Checksum.BYTES + 1 + 1 + 2 + Long.BYTES + Integer.BYTES;
+
+    /// Creates an item that was written in this cluster.
+    public StoredItem(long version, int sizeBytes, Bytes attributes) {
+        this(version, sizeBytes, attributes, Stamp.LOCAL);
+    }
+
+    public Stamp stamp() {
+        return new Stamp(version, origin, false);
+    }
 
     /// @param key the store key of the value, which the checksum covers
     public Bytes encode(Bytes key) {
@@ -23,8 +33,8 @@ public record StoredItem(long version, int sizeBytes, Bytes attributes) {
                         .skip(Checksum.BYTES)
                         .octet(FORMAT)
                         .octet(NO_FLAGS)
-                        .octet(LOCAL_REGION >> 8)
-                        .octet(LOCAL_REGION)
+                        .octet(origin >> 8)
+                        .octet(origin)
                         .fixed64(version)
                         .octet(sizeBytes >> 24)
                         .octet(sizeBytes >> 16)
@@ -48,10 +58,11 @@ public record StoredItem(long version, int sizeBytes, Bytes attributes) {
             throw new CorruptionException(
                     "the item under " + key + " has the unknown format " + format);
         }
-        reader.skip(1 + 2);
+        reader.skip(1);
+        int origin = reader.octet() << 8 | reader.octet();
         long version = reader.fixed64();
         int size =
                 reader.octet() << 24 | reader.octet() << 16 | reader.octet() << 8 | reader.octet();
-        return new StoredItem(version, size, reader.rest());
+        return new StoredItem(version, size, reader.rest(), origin);
     }
 }

@@ -67,8 +67,9 @@ public final class IndexFeeds {
                 : List.of();
     }
 
-    /// Returns the store key ranges of change records that no index or stream needs any more, which
-    /// each replica may delete. Empty during a merge, which brings in the neighbour's records.
+    /// Returns the store key ranges of change records that no index, stream or log needs any more,
+    /// which each replica may delete. Empty during a merge, which brings in the neighbour's
+    /// records.
     public static List<KeyRange> consumed(PartitionState state) {
         List<KeyRange> consumed = new ArrayList<>();
         if (state.merging().orElse(null) instanceof Merging.Absorbing) {
@@ -81,7 +82,9 @@ public final class IndexFeeds {
                     Optional<Bytes> next =
                             Stream.concat(
                                             rules.feeds().stream().map(FeedProgress::changes),
-                                            rules.streams().kept().stream())
+                                            Stream.concat(
+                                                    rules.streams().kept().stream(),
+                                                    rules.bulk().kept().stream()))
                                     .min(Comparator.naturalOrder());
                     if (next.isEmpty()) {
                         consumed.add(all);

@@ -80,6 +80,7 @@ public final class Maintenance {
                                         : rule.fromTheStart());
         mutations.add(
                 assigned.with(expiry)
+                        .with(assigned.bulk().appliedTo(keyspace, List.of(state)))
                         .with(IndexFeeds.under(state, assigned, known))
                         .with(known.map(TableRules::sessions).orElse(FeedSessions.NONE))
                         .with(

@@ -182,6 +182,7 @@ public final class Merges {
                                                             : rule.fromTheStart()))
                             .with(IndexFeeds.merged(left, right, keyspace, later))
                             .with(TableStreams.merged(left, right, keyspace, later))
+                            .with(later.bulk().appliedTo(keyspace, List.of(left, right)))
                             .with(
                                     sessions.and(
                                             right.tables()

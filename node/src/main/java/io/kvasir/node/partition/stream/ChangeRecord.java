@@ -16,20 +16,32 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// A record of one item change, consumed by global secondary indexes (GSIs) and the table's stream.
-/// It commits in the same log entry as the change. Keys sort in change order: keyspace (4 B),
-/// version (8 B), rest of the item's global key.
+/// A record of one item change, consumed by global secondary indexes (GSIs), the table's stream,
+/// backups and global tables. It commits in the same log entry as the change. Keys sort in change
+/// order: keyspace (4 B), version (8 B), rest of the item's global key.
 ///
 /// @param version hybrid time of the change; an item written by a transaction may have an earlier
 ///   version
 /// @param left one element for each index that the change affects
 /// @param streamed the stream's part of the record; empty if no stream was enabled
+/// @param logged the change log's part of the record; empty if the table had no log rule
 public record ChangeRecord(
-        Bytes globalKey, long version, List<Left> left, Optional<StreamedChange> streamed) {
+        Bytes globalKey,
+        long version,
+        List<Left> left,
+        Optional<StreamedChange> streamed,
+        Optional<LoggedChange> logged) {
     /// The format without stream data.
     private static final int FIRST_FORMAT = 1;
 
-    private static final int FORMAT = 2;
+    private static final int STREAM_FORMAT = 2;
+
+    /// The format with a logged change, which shares its new image with the optional stream data.
+    private static final int LOG_FORMAT = 3;
+
+    private static final int NOT_STREAMED = 0;
+    private static final int STREAMED = 1;
+    private static final int STREAMED_WITH_NEW_IMAGE = 2;
     private static final int POSITION_AT = 1 + GlobalKey.KEYSPACE_BYTES;
     private static final int REST_AT = POSITION_AT + Long.BYTES;
     private static final int BYTES_EXPECTED = 128;
@@ -41,7 +53,13 @@ public record ChangeRecord(
         left = List.copyOf(left);
     }
 
-    /// Creates a record for a table without a stream.
+    /// Creates a record for a table without a log rule.
+    public ChangeRecord(
+            Bytes globalKey, long version, List<Left> left, Optional<StreamedChange> streamed) {
+        this(globalKey, version, left, streamed, Optional.empty());
+    }
+
+    /// Creates a record for a table without a stream or a log rule.
     public ChangeRecord(Bytes globalKey, long version, List<Left> left) {
         this(globalKey, version, left, Optional.empty());
     }
@@ -61,17 +79,31 @@ public record ChangeRecord(
     /// Returns the mutation that stores this record.
     public Mutation.Put mutation() {
         Bytes key = key();
-        int expected = BYTES_EXPECTED + streamed.map(StreamedChange::bytes).orElse(0);
+        int expected =
+                BYTES_EXPECTED
+                        + streamed.map(StreamedChange::bytes).orElse(0)
+                        + logged.map(LoggedChange::bytes).orElse(0);
         ByteWriter value = new ByteWriter(expected).skip(Checksum.BYTES);
-        if (streamed.isPresent()) {
-            value.octet(FORMAT).varint(left.size());
+        if (logged.isPresent() || streamed.isPresent()) {
+            value.octet(logged.isPresent() ? LOG_FORMAT : STREAM_FORMAT).varint(left.size());
         } else {
             value.octet(FIRST_FORMAT);
         }
         for (Left each : left) {
             value.varint(Integer.toUnsignedLong(each.index.value())).bytes(each.entry);
         }
-        streamed.ifPresent(change -> change.write(value));
+        if (logged.isPresent()) {
+            value.octet(
+                    streamed.map(change ->
+                                    change.newImage().isPresent()
+                                            ? STREAMED_WITH_NEW_IMAGE
+                                            : STREAMED)
+                            .orElse(NOT_STREAMED));
+            streamed.ifPresent(change -> change.withNewImage(Optional.empty()).write(value));
+            logged.get().write(value);
+        } else {
+            streamed.ifPresent(change -> change.write(value));
+        }
         return new Mutation.Put(key, Checksum.seal(key, value.toArray()));
     }
 
@@ -79,7 +111,7 @@ public record ChangeRecord(
     public static ChangeRecord decode(Bytes key, Bytes value) {
         ByteReader reader = new ByteReader(Checksum.verified(key, value)).skip(Checksum.BYTES);
         int format = reader.octet();
-        if (format < FIRST_FORMAT || format > FORMAT) {
+        if (format < FIRST_FORMAT || format > LOG_FORMAT) {
             throw new CorruptionException(
                     "the change record under " + key + " has the unknown format " + format);
         }
@@ -88,6 +120,9 @@ public record ChangeRecord(
         while (!reader.isAtEnd() && left.size() < count) {
             left.add(new Left(new KeyspaceId((int) reader.varint()), reader.bytes()));
         }
+        if (format == LOG_FORMAT) {
+            return decodeLogged(key, left, reader);
+        }
         return new ChangeRecord(
                 globalKey(key),
                 version(key),
@@ -95,6 +130,19 @@ public record ChangeRecord(
                 format == FIRST_FORMAT
                         ? Optional.empty()
                         : Optional.of(StreamedChange.read(reader)));
+    }
+
+    private static ChangeRecord decodeLogged(Bytes key, List<Left> left, ByteReader reader) {
+        int stream = reader.octet();
+        Optional<StreamedChange> streamed =
+                stream == NOT_STREAMED
+                        ? Optional.empty()
+                        : Optional.of(StreamedChange.read(reader));
+        LoggedChange logged = LoggedChange.read(reader);
+        if (stream == STREAMED_WITH_NEW_IMAGE) {
+            streamed = streamed.map(change -> change.withNewImage(logged.state().attributes()));
+        }
+        return new ChangeRecord(globalKey(key), version(key), left, streamed, Optional.of(logged));
     }
 
     /// Extracts the change's version from a store key.
@@ -139,6 +187,15 @@ public record ChangeRecord(
     public static KeyRange ofTable(KeyspaceId keyspace, Bytes from) {
         KeyRange all = ofTable(keyspace);
         return new KeyRange(all.start().concat(from), all.end());
+    }
+
+    /// Returns the store key range of a table's change records with versions above `after` and up
+    /// to `until`, which must be higher.
+    public static KeyRange between(KeyspaceId keyspace, long after, long until) {
+        Bytes table = ofTable(keyspace).start();
+        return new KeyRange(
+                table.concat(position(after + 1, Bytes.EMPTY)),
+                table.concat(position(until + 1, Bytes.EMPTY)));
     }
 
     /// Whether the store key is that of a change record for an item in the range.

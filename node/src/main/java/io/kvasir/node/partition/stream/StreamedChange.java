@@ -73,6 +73,10 @@ public record StreamedChange(
                 (flags & NEW_IMAGE) == 0 ? Optional.empty() : Optional.of(reader.rest()));
     }
 
+    StreamedChange withNewImage(Optional<Bytes> other) {
+        return new StreamedChange(stream, kind, expired, keyAttributes, oldImage, other);
+    }
+
     /// Returns the approximate size.
     public int bytes() {
         return keyAttributes.length()

@@ -8,9 +8,9 @@ import io.kvasir.node.partition.ExpirySweep;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
-import io.kvasir.node.partition.evaluation.TransactionEvaluator;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.index.LocalIndexPointers;
+import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import java.util.ArrayList;
@@ -128,7 +128,7 @@ public final class Expiry {
             if (at.isEmpty()) {
                 continue;
             }
-            boolean locked = TransactionEvaluator.lock(globalKey, view) != null;
+            boolean locked = view.apply(LockRecord.key(globalKey)) != null;
             mutations.add(
                     at.getAsLong() <= nowSeconds && !locked
                             ? new Mutation.Delete(key)

@@ -1,0 +1,56 @@
+package io.kvasir.node.partition.bulk;
+
+import io.kvasir.model.Safeguard;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.node.partition.BulkRules;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.transaction.LockRecord;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreReader.Direction;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.internal.v1.CutResponse;
+import io.kvasir.proto.internal.v1.LogRule;
+import io.kvasir.proto.internal.v1.WriteMode;
+import java.util.List;
+
+/// The cuts of a change log. Later writes and locks get versions above the partition's, and a
+/// transaction commits above its locks. So nothing can commit any more at or below the lower of the
+/// partition's version and its oldest lock.
+public final class Cuts {
+    /// A fence entry with these mutations only advances the partition's version.
+    public static final List<Mutation> ENTRY =
+            List.of(new Mutation.Delete(PartitionState.meta("cut")));
+
+    private Cuts() {}
+
+    /// @param state the state that matches the store exactly
+    /// @param range keys of one table that has a log
+    public static CutResponse cut(PartitionState state, StoreReader store, KeyRange range) {
+        BulkRules rules = state.tables().bulk(GlobalKey.keyspaceOf(range.start()));
+        LogRule log = rules.log().orElseThrow();
+        long[] oldestLock = {Long.MAX_VALUE};
+        if (state.locks() > 0 && !Safeguard.CUT_LOCKS.isOff()) {
+            store.scan(
+                    Space.TXN.range(range),
+                    Direction.FORWARD,
+                    Tier.DISK,
+                    (key, value) -> {
+                        oldestLock[0] =
+                                Math.min(oldestLock[0], LockRecord.decode(key, value).version());
+                        return true;
+                    });
+        }
+        return CutResponse.newBuilder()
+                .setClosed(Math.min(state.hybridTime(), oldestLock[0]))
+                .setPresent(state.hybridTime())
+                .setSince(log.getSince())
+                .setOldImages(log.getOldImages())
+                .setFrozen(
+                        rules.writeMode() == WriteMode.WRITE_MODE_FROZEN
+                                && oldestLock[0] == Long.MAX_VALUE)
+                .build();
+    }
+}

@@ -1,0 +1,68 @@
+package io.kvasir.node.partition.bulk;
+
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.stream.ChangeRecord;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreReader.Direction;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.internal.v1.LogRule;
+import java.time.Duration;
+import java.util.List;
+
+/// The retention of change logs. No reader delays it, so a stalled reader fills no disk.
+public final class LogTrims {
+    /// The horizon advances in this many steps per retention period, because each takes a log
+    /// entry.
+    private static final int STEPS = 50;
+
+    private LogTrims() {}
+
+    /// Returns the version of the last change that is past its retention, or 0 if there is none.
+    /// Trimming only up to there keeps the position of an idle table's reader valid.
+    ///
+    /// @param nowMs a lower bound of the cluster time; 0 if unknown
+    public static long due(PartitionState state, StoreReader store, KeyspaceId table, long nowMs) {
+        LogRule log = state.tables().bulk(table).log().orElse(null);
+        if (log == null) {
+            return 0;
+        }
+        long retentionMs = Duration.ofSeconds(log.getRetentionSeconds()).toMillis();
+        long keptMs = nowMs - retentionMs - nowMs % Math.max(1, retentionMs / STEPS);
+        long horizon = Math.min(HybridTime.ofMillis(keptMs), state.hybridTime());
+        long[] last = {0};
+        if (log.getSince() < horizon) {
+            store.scan(
+                    ChangeRecord.between(table, log.getSince(), horizon),
+                    Direction.BACKWARD,
+                    Tier.ONCE,
+                    (key, _) -> {
+                        last[0] = ChangeRecord.version(key);
+                        return false;
+                    });
+        }
+        return last[0];
+    }
+
+    /// Lets the replicas delete the changes up to a version. Must be proposed as a fence.
+    public static List<Mutation> trim(PartitionState state, KeyspaceId table, long version) {
+        if (!LogPages.covers(state, table, version - 1)) {
+            return List.of();
+        }
+        TableRules rules = state.tables().rules(table).orElseThrow();
+        return List.of(rules.with(rules.bulk().loggedSince(version)).mutation(table));
+    }
+
+    /// Makes all logs of a partition start after a version, so that their readers notice a loss of
+    /// writes.
+    ///
+    /// @param version above all lost versions
+    public static List<Mutation> restart(PartitionState state, long version) {
+        return state.tables().rules().keySet().stream()
+                .flatMap(keyspace -> trim(state, new KeyspaceId(keyspace), version).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,71 @@
+package io.kvasir.node.partition.bulk;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.Safeguard;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.node.partition.KnownTables;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.format.ByteReader;
+import io.kvasir.node.partition.format.ByteWriter;
+import io.kvasir.node.partition.format.Stamp;
+import io.kvasir.node.store.Checksum;
+import io.kvasir.node.store.CorruptionException;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The tombstones of global tables, which keep an older write of another region from reviving a
+/// deleted item. A put leaves its key's tombstone to the sweep, so an item overrides a tombstone.
+public final class Tombstones {
+    private static final int FORMAT = 1;
+    private static final int BYTES_EXPECTED = 32;
+
+    private Tombstones() {}
+
+    public static Mutation.Put put(Bytes globalKey, Stamp stamp) {
+        Bytes key = Space.TOMBSTONE.key(globalKey);
+        ByteWriter value = new ByteWriter(BYTES_EXPECTED).skip(Checksum.BYTES).octet(FORMAT);
+        stamp.write(value);
+        return new Mutation.Put(key, Checksum.seal(key, value.toArray()));
+    }
+
+    /// @throws CorruptionException if the value is corrupt
+    public static Stamp decode(Bytes key, Bytes value) {
+        ByteReader reader = new ByteReader(Checksum.verified(key, value)).skip(Checksum.BYTES);
+        int format = reader.octet();
+        if (format != FORMAT) {
+            throw new CorruptionException(
+                    "the tombstone under " + key + " has the unknown format " + format);
+        }
+        return Stamp.read(reader);
+    }
+
+    /// Whether all regions have every write up to the tombstone, or the table is no longer global.
+    public static boolean isObsolete(KnownTables tables, Bytes key, Bytes value) {
+        return Safeguard.TOMBSTONE_RETENTION.isOff()
+                || tables.bulk(GlobalKey.keyspaceOf(Space.inner(key)))
+                        .region()
+                        .map(rule -> decode(key, value).version() <= rule.getSettled())
+                        .orElse(true);
+    }
+
+    /// Deletes those of the tombstones that are obsolete.
+    ///
+    /// @param keys store keys
+    /// @param view the store as it will be once all earlier mutations are applied
+    public static List<Mutation> sweep(
+            PartitionState state, List<Bytes> keys, Function<Bytes, @Nullable Bytes> view) {
+        List<Mutation> mutations = new ArrayList<>();
+        for (Bytes key : keys) {
+            // A split's child may still have to be seeded from this store.
+            Bytes value = state.range().contains(Space.inner(key)) ? view.apply(key) : null;
+            if (value != null && isObsolete(state.tables(), key, value)) {
+                mutations.add(new Mutation.Delete(key));
+            }
+        }
+        return mutations;
+    }
+}

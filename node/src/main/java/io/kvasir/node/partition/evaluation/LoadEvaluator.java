@@ -1,0 +1,86 @@
+package io.kvasir.node.partition.evaluation;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.Safeguard;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.node.partition.bulk.Tombstones;
+import io.kvasir.node.partition.command.LoadCommand;
+import io.kvasir.node.partition.command.WriteOutcome;
+import io.kvasir.node.partition.format.KeyState;
+import io.kvasir.node.partition.format.Stamp;
+import io.kvasir.node.partition.format.StoredItem;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
+import io.kvasir.proto.internal.v1.LoadOutcome;
+import io.kvasir.proto.internal.v1.RegionRule;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The evaluator of restored, imported and replicated writes. They are not checked against indexes:
+/// the item exists elsewhere, and an index leaves out what does not fit it.
+final class LoadEvaluator {
+    private LoadEvaluator() {}
+
+    static Commands.Result evaluate(LoadCommand load, EvaluationContext context) {
+        if (context.locks() && TransactionEvaluator.lock(load.key(), context.view()) != null) {
+            return new Commands.Result(
+                    WriteOutcome.Failed.of(
+                            ErrorCode.TRANSACTION_CONFLICT, "Transaction is ongoing for the item"),
+                    List.of());
+        }
+        LoadOutcome outcome =
+                load.isReplicated() ? lastWriterWins(load, context) : LoadOutcome.LOAD_APPLIED;
+        return new Commands.Result(
+                new LoadCommand.Loaded(outcome),
+                outcome == LoadOutcome.LOAD_APPLIED
+                        ? List.of(mutation(load, context.version()))
+                        : List.of());
+    }
+
+    private static LoadOutcome lastWriterWins(LoadCommand load, EvaluationContext context) {
+        RegionRule region =
+                context.tables().bulk(GlobalKey.keyspaceOf(load.key())).region().orElseThrow();
+        Stamp incoming = load.state().stamp();
+        Stamp current = stamp(load.key(), context.view());
+        if (current == null) {
+            // This region has had every write up to `settled`, so the item was deleted since.
+            return incoming.version() <= region.getSettled() && !Safeguard.SETTLED_CHECK.isOff()
+                    ? LoadOutcome.LOAD_DUPLICATE
+                    : LoadOutcome.LOAD_APPLIED;
+        }
+        int order = Stamp.order(region.getOrigin()).compare(incoming, current);
+        if (order == 0) {
+            return LoadOutcome.LOAD_DUPLICATE;
+        }
+        return order > 0 ? LoadOutcome.LOAD_APPLIED : LoadOutcome.LOAD_SUPERSEDED;
+    }
+
+    private static @Nullable Stamp stamp(Bytes globalKey, Function<Bytes, @Nullable Bytes> view) {
+        Bytes itemKey = Space.ITEM.key(globalKey);
+        Bytes item = view.apply(itemKey);
+        if (item != null) {
+            return StoredItem.decode(itemKey, item).stamp();
+        }
+        Bytes tombstoneKey = Space.TOMBSTONE.key(globalKey);
+        Bytes tombstone = view.apply(tombstoneKey);
+        return tombstone == null ? null : Tombstones.decode(tombstoneKey, tombstone);
+    }
+
+    private static Mutation mutation(LoadCommand load, long version) {
+        Bytes key = Space.ITEM.key(load.key());
+        KeyState state = load.state();
+        if (state.attributes().isEmpty()) {
+            return new Mutation.Delete(key, version);
+        }
+        Stamp stamp = load.isReplicated() ? state.stamp() : new Stamp(version, Stamp.LOCAL, false);
+        StoredItem item =
+                new StoredItem(
+                        stamp.version(),
+                        state.sizeBytes(),
+                        state.attributes().get(),
+                        stamp.origin());
+        return new Mutation.Put(key, item.encode(key));
+    }
+}

@@ -1,0 +1,295 @@
+package io.kvasir.node.service;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.capacity.CapacityUnits;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.bulk.Cuts;
+import io.kvasir.node.partition.bulk.LogPages;
+import io.kvasir.node.partition.bulk.ScanPages;
+import io.kvasir.node.partition.command.CommandOutcome;
+import io.kvasir.node.partition.command.LoadCommand;
+import io.kvasir.node.partition.command.WriteOutcome;
+import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.proposer.SystemCommand;
+import io.kvasir.node.replica.Replica;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.BulkScanRequest;
+import io.kvasir.proto.internal.v1.BulkScanResponse;
+import io.kvasir.proto.internal.v1.CutRequest;
+import io.kvasir.proto.internal.v1.CutResponse;
+import io.kvasir.proto.internal.v1.LoadOutcome;
+import io.kvasir.proto.internal.v1.LoadRequest;
+import io.kvasir.proto.internal.v1.LoadResponse;
+import io.kvasir.proto.internal.v1.PartitionRange;
+import io.kvasir.proto.internal.v1.PartitionRef;
+import io.kvasir.proto.internal.v1.ReadLogRequest;
+import io.kvasir.proto.internal.v1.ReadLogResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The handler of cuts, change log reads, bulk scans and loads. Throughput limits do not apply to
+/// them, but they take turns with other tables at the disk and the proposer.
+final class BulkRequests {
+    private static final int RECORDS_MAX = 1000;
+
+    private final Access access;
+    private final DiskReads reads;
+
+    BulkRequests(Access access, DiskReads reads) {
+        this.access = access;
+        this.reads = reads;
+    }
+
+    /// The leader of a key range within one table.
+    private record Target(Replica replica, PartitionRef partition, KeyRange keys) {
+        KeyspaceId table() {
+            return GlobalKey.keyspaceOf(keys.start());
+        }
+    }
+
+    private CompletableFuture<Target> leader(PartitionRange range, Caller caller) {
+        KeyRange keys = ClusterCodec.range(range.getStart(), range.getEnd());
+        if (keys.start().length() < GlobalKey.KEYSPACE_BYTES
+                || !GlobalKey.keyspaceRange(GlobalKey.keyspaceOf(keys.start())).contains(keys)) {
+            throw new InvalidArgumentException("the range " + keys + " is not within one table");
+        }
+        return access.leader(range.getPartition(), List.of(keys), caller)
+                .thenCompose(Access::fenced)
+                .thenApply(replica -> new Target(replica, range.getPartition(), keys));
+    }
+
+    /// Returns the partition's state, provided that it still holds the keys.
+    private PartitionState state(Target target) {
+        PartitionState state = target.replica.state();
+        access.requireUnchanged(target.replica, target.partition, List.of(target.keys));
+        if (!state.range().contains(target.keys)) {
+            throw access.moved(List.of(target.keys));
+        }
+        if (state.isDropped(target.table())) {
+            throw new RefusedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
+        }
+        return state;
+    }
+
+    /// Reads the store on the disk pool. The store changes before the state does, so the state must
+    /// catch up before it can show that the read saw no dropped table.
+    private <T> CompletableFuture<T> read(Target target, Caller caller, Supplier<T> read) {
+        Replica replica = target.replica;
+        return reads.<T>run(
+                        target.table().value(),
+                        DiskReads.PAGE,
+                        caller,
+                        tier ->
+                                tier == Tier.CACHE
+                                        ? Optional.empty()
+                                        : Optional.of(DiskReads.of(replica, read)))
+                .thenCompose(result ->
+                        replica.applies(replica.visibleIndex(), caller.timeLeftNanos())
+                                .thenApplyAsync(
+                                        applied -> {
+                                            if (!applied) {
+                                                throw new RefusedException(
+                                                        ErrorCode.NOT_CAUGHT_UP,
+                                                        "the replica is stalled");
+                                            }
+                                            state(target);
+                                            return result;
+                                        },
+                                        caller.thread()));
+    }
+
+    CompletableFuture<CutResponse> cut(CutRequest request, Caller caller) {
+        return leader(request.getRange(), caller).thenCompose(target -> cut(request, target));
+    }
+
+    private CompletableFuture<CutResponse> cut(CutRequest request, Target target) {
+        long leadMs =
+                HybridTime.millis(request.getVersionMin()) - target.replica.proposer().wallMillis();
+        if (request.getVersionMin() > state(target).hybridTime()
+                && leadMs > HybridTime.LEAD_MS_MAX) {
+            throw new RefusedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the cut is %d ms ahead of the cluster time; the limit is %d ms: check the clocks"
+                            .formatted(leadMs, HybridTime.LEAD_MS_MAX));
+        }
+        CutCommand command = new CutCommand(request, target);
+        return target.replica
+                .proposer()
+                .submit(command)
+                .thenApply(done -> {
+                    state(target);
+                    CutResponse cut = command.cut;
+                    if (!done || cut == null) {
+                        throw new RefusedException(
+                                ErrorCode.REJECTED,
+                                done
+                                        ? "the partition does not have the table's change log rule yet"
+                                        : "the cut was not committed");
+                    }
+                    return cut;
+                });
+    }
+
+    /// A fence, so the state matches the store while the locks are read.
+    private static final class CutCommand implements SystemCommand {
+        private final CutRequest request;
+        private final Target target;
+        private volatile @Nullable CutResponse cut;
+
+        CutCommand(CutRequest request, Target target) {
+            this.request = request;
+            this.target = target;
+        }
+
+        @Override
+        public List<Mutation> evaluate(
+                PartitionState state, long nowMs, Function<Bytes, @Nullable Bytes> view) {
+            if (state.tables()
+                    .rules(target.table())
+                    .filter(rules -> rules.version() >= request.getRulesVersionMin())
+                    .flatMap(rules -> rules.bulk().log())
+                    .isEmpty()) {
+                return List.of();
+            }
+            cut = Cuts.cut(state, target.replica.store(), target.keys);
+            return Cuts.ENTRY;
+        }
+
+        @Override
+        public boolean isFence() {
+            return true;
+        }
+
+        @Override
+        public long hybridTimeMin() {
+            return request.getVersionMin();
+        }
+    }
+
+    CompletableFuture<ReadLogResponse> readLog(ReadLogRequest request, Caller caller) {
+        long wait = TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getWaitMs()));
+        long untilNanos = System.nanoTime() + Math.min(wait, caller.timeLeftNanos() * 9 / 10);
+        return leader(request.getRange(), caller)
+                .thenCompose(
+                        target -> poll(request, target, request.getAfter(), untilNanos, caller));
+    }
+
+    /// Long-polls until there are records or the time is up.
+    private CompletableFuture<ReadLogResponse> poll(
+            ReadLogRequest request, Target target, long after, long untilNanos, Caller caller) {
+        return read(
+                        target,
+                        caller,
+                        () ->
+                                LogPages.read(
+                                        covering(target, after),
+                                        target.replica.store(),
+                                        target.keys,
+                                        after,
+                                        request.getUntil(),
+                                        request.getLocalOnly()))
+                .thenCompose(page -> {
+                    covering(target, after);
+                    long left = untilNanos - System.nanoTime();
+                    if (left <= 0
+                            || page.getRecordsCount() > 0
+                            || page.getMore()
+                            || page.getPosition() >= request.getUntil()) {
+                        return CompletableFuture.completedFuture(page);
+                    }
+                    return target.replica
+                            .changes(target.table(), page.getPosition(), left)
+                            .thenCompose(_ ->
+                                    poll(request, target, page.getPosition(), untilNanos, caller));
+                });
+    }
+
+    /// Returns the partition's state, provided that its log has all changes after a position.
+    private PartitionState covering(Target target, long after) {
+        PartitionState state = state(target);
+        if (!LogPages.covers(state, target.table(), after)) {
+            throw new RefusedException(
+                    ErrorCode.TRIMMED,
+                    "the change log was trimmed or disabled after version " + after);
+        }
+        return state;
+    }
+
+    CompletableFuture<BulkScanResponse> scan(BulkScanRequest request, Caller caller) {
+        return leader(request.getRange(), caller)
+                .thenCompose(target ->
+                        read(
+                                target,
+                                caller,
+                                () ->
+                                        target.replica
+                                                .store()
+                                                .atOneMoment(snapshot ->
+                                                        ScanPages.read(
+                                                                snapshot,
+                                                                target.keys,
+                                                                request.getAbove(),
+                                                                request.getTombstones()))));
+    }
+
+    CompletableFuture<LoadResponse> load(LoadRequest request, Caller caller) {
+        if (request.getRecordsCount() > RECORDS_MAX) {
+            throw new InvalidArgumentException(
+                    "the request has "
+                            + request.getRecordsCount()
+                            + " records; the limit is "
+                            + RECORDS_MAX);
+        }
+        OptionalLong generation =
+                request.hasGeneration()
+                        ? OptionalLong.of(request.getGeneration())
+                        : OptionalLong.empty();
+        List<LoadCommand> commands =
+                request.getRecordsList().stream()
+                        .map(record -> LoadCommand.fromWire(record, generation))
+                        .toList();
+        List<KeyRange> ranges = commands.stream().map(load -> Access.only(load.key())).toList();
+        return access.leader(request.getPartition(), ranges, caller)
+                .thenCompose(replica ->
+                        replica.proposer()
+                                .load(commands, caller.deadlineNanos())
+                                .thenApplyAsync(
+                                        outcomes -> response(replica, commands, outcomes),
+                                        caller.thread()));
+    }
+
+    private static LoadResponse response(
+            Replica replica, List<LoadCommand> commands, List<CommandOutcome> outcomes) {
+        LoadResponse.Builder response = LoadResponse.newBuilder();
+        for (int i = 0; i < outcomes.size(); i++) {
+            if (outcomes.get(i) instanceof WriteOutcome.Failed failed) {
+                response.addOutcomes(LoadOutcome.LOAD_OUTCOME_UNSPECIFIED);
+                // An unknown outcome must not be hidden behind another record's rejection.
+                if (!response.hasError() || failed.code() == ErrorCode.OUTCOME_UNKNOWN) {
+                    response.setError(Failures.of(failed));
+                }
+            } else {
+                response.addOutcomes(((LoadCommand.Loaded) outcomes.get(i)).outcome());
+                LoadCommand load = commands.get(i);
+                replica.load()
+                        .wrote(
+                                load.key(),
+                                CapacityUnits.ofWrite(0, load.state().sizeBytes(), false));
+            }
+        }
+        return response.build();
+    }
+}
