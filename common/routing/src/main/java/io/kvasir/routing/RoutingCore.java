@@ -7,6 +7,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.ExpressionCache;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.routing.bulk.BulkStorage;
 import io.kvasir.routing.control.ControlPlane;
 import io.kvasir.routing.control.TableCatalog;
 import io.kvasir.routing.events.RoutingEvents;
@@ -58,6 +59,7 @@ public final class RoutingCore implements AutoCloseable {
     private final DataPlane dataWithExpired;
     private final ChangeStreams streams;
     private final ChangeLists changeLists;
+    private final BulkStorage bulk;
     private final TableAdmin tables;
     private final TableCatalog catalog;
 
@@ -109,6 +111,7 @@ public final class RoutingCore implements AutoCloseable {
         this.streams = new RoutedChangeStreams(new StreamCalls(execution), System::nanoTime);
         this.changeLists =
                 new ChangeLists(catalog, new StreamCalls(execution), config.strongIndexReads());
+        this.bulk = new RoutedBulkStorage(execution);
         this.tables = new ControlPlaneTables(catalog, cache);
     }
 
@@ -173,6 +176,10 @@ public final class RoutingCore implements AutoCloseable {
 
     public ChangeLists changeLists() {
         return changeLists;
+    }
+
+    public BulkStorage bulk() {
+        return bulk;
     }
 
     public TableAdmin tables() {

@@ -10,7 +10,8 @@ import java.util.List;
 /// throughput limits. A range must lie within one table.
 ///
 /// Calls block, follow splits, merges and leader changes, retry until their deadline, and then
-/// throw a `RequestFailedException`. All are safe to repeat.
+/// throw a `RequestFailedException`. A failed write may have been applied in part, whatever the
+/// error code. All calls are safe to repeat.
 public interface BulkStorage {
     /// Cuts the change log, waiting for the transactions that hold locks in the range. Every write
     /// acknowledged before the call has a commit version up to the highest `present`.

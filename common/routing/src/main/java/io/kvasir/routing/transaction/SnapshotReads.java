@@ -126,9 +126,11 @@ public final class SnapshotReads {
         for (int i = 0; i < first.size(); i++) {
             ReadOutcome.Done before = first.get(i);
             ReadOutcome.Done after = second.get(i);
+            // Writes of different regions can have the same version.
             boolean same =
                     before.item().getFound() == after.item().getFound()
-                            && before.item().getVersion() == after.item().getVersion();
+                            && before.item().getVersion() == after.item().getVersion()
+                            && before.item().getItem().equals(after.item().getItem());
             if (!same || !(after.item().getFound() || isStillAbsent(before, after))) {
                 return false;
             }

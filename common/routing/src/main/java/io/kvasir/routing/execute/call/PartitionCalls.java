@@ -243,6 +243,34 @@ public final class PartitionCalls {
                 waits);
     }
 
+    /// Sends a bulk request to the leader. These are slow by design, so their latency is not
+    /// recorded.
+    ///
+    /// @param write whether the request can have an effect
+    /// @param error returns the failure of the whole request, or the default instance
+    public <Q, R> CompletableFuture<Attempt<R>> bulk(
+            Partition partition,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            boolean write,
+            Function<R, StorageError> error,
+            Deadline deadline,
+            int failures) {
+        return call(
+                partition,
+                replicas.leader(partition, failures),
+                new Outgoing<>(
+                        longPoll(method),
+                        request,
+                        write,
+                        true,
+                        reply ->
+                                Optional.of(error.apply(reply))
+                                        .filter(failed -> failed.getCode() != 0)),
+                deadline,
+                true);
+    }
+
     /// Resolves locks, applying the transactions that have committed.
     public CompletableFuture<Settlement> settle(List<Lock> locks, Deadline deadline) {
         return lockSettler.settle(locks, deadline);

@@ -1,0 +1,136 @@
+package io.kvasir.routing.execute.bulk;
+
+import io.grpc.Deadline;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.RequestFailure;
+import io.kvasir.model.partition.Partition;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.proto.internal.v1.LoadOutcome;
+import io.kvasir.proto.internal.v1.LoadRequest;
+import io.kvasir.proto.internal.v1.LoadResponse;
+import io.kvasir.proto.internal.v1.StorageError;
+import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.routing.execute.Execution;
+import io.kvasir.routing.execute.KeyedRun;
+import io.kvasir.routing.execute.call.Attempt;
+import io.kvasir.routing.execute.call.AttemptTimeouts;
+import io.kvasir.routing.retry.RetryRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/// A run of restored, imported or replicated writes. All are safe to resend, also when throttled.
+public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
+    private static final long GROUP_BYTES_MAX = 512 << 10;
+    private static final int GROUP_RECORDS_MAX = 512;
+
+    record Load(int index, Bytes key, ItemRecord record) implements KeyedRun.Pending {
+        @Override
+        public long wireBytes() {
+            return weight(record);
+        }
+    }
+
+    private final Execution execution;
+    private final OptionalLong generation;
+    private final LoadOutcome[] outcomes;
+    private final CompletableFuture<List<LoadOutcome>> result = new CompletableFuture<>();
+
+    private LoadRun(Execution execution, OptionalLong generation, int records, Deadline deadline) {
+        super(execution, deadline);
+        this.execution = execution;
+        this.generation = generation;
+        this.outcomes = new LoadOutcome[records];
+    }
+
+    /// @param generation present for replicated writes
+    /// @return fails as soon as one record does; others may have been written
+    public static CompletableFuture<List<LoadOutcome>> run(
+            Execution execution,
+            OptionalLong generation,
+            List<ItemRecord> records,
+            Deadline deadline) {
+        List<Load> loads = new ArrayList<>(records.size());
+        records.forEach(record ->
+                loads.add(new Load(loads.size(), ItemCodec.fromWire(record.getKey()), record)));
+        LoadRun run = new LoadRun(execution, generation, loads.size(), deadline);
+        run.start(loads);
+        return run.result;
+    }
+
+    /// Returns the leading records that fit one request, and at least one.
+    public static List<ItemRecord> firstGroup(List<ItemRecord> records) {
+        long bytes = 0;
+        for (int i = 0; i < records.size(); i++) {
+            bytes += weight(records.get(i));
+            if (i > 0 && bytes > GROUP_BYTES_MAX) {
+                return records.subList(0, i);
+            }
+        }
+        return records;
+    }
+
+    private static long weight(ItemRecord record) {
+        return Math.max(record.getSerializedSize(), GROUP_BYTES_MAX / GROUP_RECORDS_MAX);
+    }
+
+    @Override
+    protected long groupBytesMax() {
+        return GROUP_BYTES_MAX;
+    }
+
+    @Override
+    protected CompletableFuture<Attempt<LoadResponse>> attempt(
+            Partition partition, List<Load> loads, Deadline deadline, int failures) {
+        LoadRequest.Builder request =
+                LoadRequest.newBuilder().setPartition(execution.calls().ref(partition));
+        generation.ifPresent(request::setGeneration);
+        loads.forEach(load -> request.addRecords(load.record));
+        return execution
+                .calls()
+                .bulk(
+                        partition,
+                        StorageGrpc.getLoadMethod(),
+                        request.build(),
+                        true,
+                        reply ->
+                                reply.getOutcomesCount() == 0
+                                        ? reply.getError()
+                                        : StorageError.getDefaultInstance(),
+                        AttemptTimeouts.of(execution.timeouts().range(), failures, deadline),
+                        failures);
+    }
+
+    @Override
+    protected Retry<Load, LoadResponse> settle(
+            Partition partition, LoadResponse reply, List<Load> loads) {
+        List<Load> again = new ArrayList<>();
+        for (int i = 0; i < loads.size(); i++) {
+            if (reply.getOutcomes(i) == LoadOutcome.LOAD_OUTCOME_UNSPECIFIED) {
+                again.add(loads.get(i));
+            } else {
+                outcomes[loads.get(i).index] = reply.getOutcomes(i);
+                ended();
+            }
+        }
+        return new Retry<>(
+                again, new Attempt.Failed<>(execution.calls().failure(reply.getError()), false));
+    }
+
+    @Override
+    protected boolean mayRetry(Load load, RequestFailure failure) {
+        return !result.isDone() && RetryRules.mayRetry(failure, RetryRules.Repeat.SAFE);
+    }
+
+    @Override
+    protected void fail(Load load, RequestFailure failure) {
+        result.completeExceptionally(failure.toException());
+    }
+
+    @Override
+    protected void finish() {
+        result.complete(List.of(outcomes));
+    }
+}
