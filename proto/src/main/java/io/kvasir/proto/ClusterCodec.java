@@ -18,6 +18,7 @@ import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSize;
+import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.v1.TableState;
 import java.time.Instant;
 import java.util.Optional;
@@ -90,6 +91,9 @@ public final class ClusterCodec {
         var wire = io.kvasir.proto.v1.Table.newBuilder();
         table.size().ifPresent(size -> wire.setSize(toWire(size)));
         ThroughputCodec.toWire(table.history()).ifPresent(wire::setHistory);
+        if (!table.managed().equals(ManagedState.NONE)) {
+            wire.setManaged(ManagedCodec.toWire(table.managed()));
+        }
         return wire.setName(table.name().value())
                 .setId(table.id())
                 .setKeyspace(table.keyspace().value())
@@ -138,7 +142,8 @@ public final class ClusterCodec {
                 wire.getIndexesList().stream().map(IndexCodec::fromWire).toList(),
                 wire.getStreamsList().stream().map(StreamCodec::fromWire).toList(),
                 wire.hasSize() ? Optional.of(fromWire(wire.getSize())) : Optional.empty(),
-                ThroughputCodec.fromWire(wire.getHistory()));
+                ThroughputCodec.fromWire(wire.getHistory()),
+                wire.hasManaged() ? ManagedCodec.fromWire(wire.getManaged()) : ManagedState.NONE);
     }
 
     static io.kvasir.proto.v1.TableSize toWire(TableSize size) {

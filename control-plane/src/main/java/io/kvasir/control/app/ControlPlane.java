@@ -301,7 +301,7 @@ public final class ControlPlane implements AutoCloseable {
             PeersService peersService) {
         CapacityShares shares = new CapacityShares(parts.config().enforceCapacity());
         HotKeys hotKeys = new HotKeys();
-        return List.of(
+        TablesService tables =
                 new TablesService(
                         commands,
                         parts.gate(),
@@ -310,7 +310,10 @@ public final class ControlPlane implements AutoCloseable {
                         new TableSizes(parts.cluster()),
                         table -> shares.scaled(table, parts.cluster().nowNanos()),
                         (table, index) -> hotKeys.list(table, index, parts.cluster().nowNanos()),
-                        InstantSource.system()),
+                        InstantSource.system());
+        return List.of(
+                tables,
+                tables.managed(),
                 new ClusterService(
                         parts.cluster(),
                         parts.gate(),

@@ -14,6 +14,8 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableChange;
+import io.kvasir.proto.internal.v1.ManagedChange;
 import io.kvasir.replication.ReplicaStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,21 +48,37 @@ final class Confirmations {
             if (allReport(snapshot, table.keyspace(), (_, group) -> isSettled(group, entry))) {
                 commands.add(
                         new Command.SettleRules(table.name(), table.id(), entry.rulesVersion()));
-            } else if (table.stream().filter(each -> each.state().isUnderWay()).isPresent()
+            } else if (awaitsRules(table)
                     && allReport(
                             snapshot, table.keyspace(), (_, group) -> hasRules(group, entry))) {
                 commands.add(
                         new Command.SettleStreams(table.name(), table.id(), entry.rulesVersion()));
             }
         }
-        for (TableEntry entry : snapshot.state().tablesWithEndedStreams()) {
+        for (TableEntry entry : snapshot.state().tablesWithRetention()) {
             Table table = entry.table();
-            if (table.streams().stream()
+            if (entry.isDeleted()) {
+                if (table.managed().retainedUntil().filter(now::isAfter).isPresent()) {
+                    commands.add(release(table, now));
+                }
+            } else if (table.streams().stream()
                     .anyMatch(stream -> stream.goneAt().filter(now::isAfter).isPresent())) {
                 commands.add(new Command.ForgetStreams(table.name(), table.id(), now));
             }
         }
         return commands;
+    }
+
+    /// Whether a change is complete once partitions have the rules, even during a backfill.
+    private static boolean awaitsRules(Table table) {
+        return table.managed().rulesPending()
+                || table.stream().filter(each -> each.state().isUnderWay()).isPresent();
+    }
+
+    private static Command release(Table table, Instant now) {
+        return new Command.ChangeManaged(
+                new Command.UpdateTable(table.name(), TableChange.NONE, now),
+                ManagedChange.newBuilder().setTableId(table.id()).setRelease(true).build());
     }
 
     /// A deleted table is removed together with all its indexes.

@@ -12,32 +12,23 @@ import io.kvasir.control.reconcile.ClusterTime;
 import io.kvasir.control.reconcile.MergeOrder;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StateCodec;
-import io.kvasir.control.state.TableEntry;
+import io.kvasir.control.state.TableRulesCodec;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
-import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
-import io.kvasir.model.table.ChangeStream;
-import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.ClusterCodec;
-import io.kvasir.proto.IndexCodec;
-import io.kvasir.proto.StreamCodec;
-import io.kvasir.proto.internal.v1.ExpiryRule;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.internal.v1.IndexLag;
 import io.kvasir.proto.internal.v1.LocalIndexSize;
 import io.kvasir.proto.internal.v1.ReplicaRole;
-import io.kvasir.proto.internal.v1.StreamRule;
 import io.kvasir.proto.internal.v1.TableCount;
 import io.kvasir.proto.internal.v1.TableCounts;
-import io.kvasir.proto.internal.v1.TableRules;
-import io.kvasir.proto.internal.v1.TableRulesOrder;
 import io.kvasir.replication.ReplicaStatus;
 import java.util.HashMap;
 import java.util.List;
@@ -210,39 +201,8 @@ final class NodeReports {
                                         .setInto(seal.into().value())
                                         .setIntoEpoch(seal.intoEpoch().value())));
         assignment.dropped().forEach(keyspace -> wire.addDropKeyspaces(keyspace.value()));
-        assignment.rules().forEach(table -> wire.addRules(rules(table)));
+        assignment.rules().forEach(table -> wire.addRules(TableRulesCodec.toWire(table)));
         return wire.build();
-    }
-
-    private static TableRulesOrder rules(TableEntry entry) {
-        TableRules.Builder rules = TableRules.newBuilder().setVersion(entry.rulesVersion());
-        TableSettings settings = entry.table().settings();
-        if (entry.table().expiry().isOn()) {
-            rules.setExpiry(
-                    ExpiryRule.newBuilder()
-                            .setAttribute(settings.timeToLiveAttribute().orElseThrow())
-                            .setSince(entry.expirySince())
-                            .setReturnsExpired(settings.returnsExpired()));
-        }
-        entry.table().streams().forEach(stream -> rules.addStreams(rule(stream)));
-        entry.ruledIndexes().forEach(index -> rules.addIndexes(IndexCodec.toWire(index)));
-        KeySchema keys = entry.table().keySchema();
-        rules.addKeyAttributes(keys.partitionKey().name());
-        keys.sortKey().ifPresent(sort -> rules.addKeyAttributes(sort.name()));
-        return TableRulesOrder.newBuilder()
-                .setKeyspace(entry.table().keyspace().value())
-                .setRules(rules)
-                .build();
-    }
-
-    /// Partitions open its shards.
-    private static StreamRule rule(ChangeStream stream) {
-        return StreamRule.newBuilder()
-                .setNumber(stream.number())
-                .setView(StreamCodec.toWire(stream.view()))
-                .setRetentionHours(stream.retentionHours())
-                .setEnded(!stream.state().isOn())
-                .build();
     }
 
     private static io.kvasir.proto.internal.v1.MergeOrder toWire(MergeOrder order) {

@@ -70,6 +70,14 @@ public final class TableWaits {
         return state.get().table(table.name()).filter(isThis).map(TableEntry::table).orElse(table);
     }
 
+    /// Returns the table once all partitions have the rules of its managed state, or on timeout.
+    Table awaitManaged(Table table) throws InterruptedException {
+        awaitAbsent(
+                table.name(),
+                entry -> !entry.isDeleted() && entry.table().managed().rulesPending());
+        return current(table);
+    }
+
     /// Waits until every partition has committed the change of the table's latest stream to its
     /// Raft log. From then on it applies to all writes, under any later leader, split or merge.
     ///

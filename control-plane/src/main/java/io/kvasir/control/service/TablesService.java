@@ -1,5 +1,6 @@
 package io.kvasir.control.service;
 
+import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.log.CommandLog;
@@ -17,6 +18,7 @@ import io.kvasir.model.table.CacheBound;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.RequiredLevel;
@@ -78,6 +80,11 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
         this.clock = clock;
     }
 
+    /// The internal service for the managed state of the same tables.
+    public BindableService managed() {
+        return new ManagedTablesService(this, gate, state, waits, clock);
+    }
+
     @Override
     public void createTable(CreateTableRequest request, StreamObserver<TableResponse> reply) {
         Calls.answer(
@@ -92,31 +99,32 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                                         + " bytes; the limit is "
                                         + Limits.CLIENT_REQUEST_TOKEN_BYTES_MAX);
                     }
-                    TableName name = new TableName(request.getTable());
-                    request.getIndexesList().forEach(TablesService::requireProjectedOnce);
-                    requireValidTags(TableSettingsCodec.fromWire(request.getSettings()).tags());
-                    gate.requireLeading();
-                    awaitLevel(RequiredLevel.of(request));
-                    waits.awaitFree(name);
-                    Table made =
-                            run(
-                                    new Command.CreateTable(
-                                            name,
-                                            ClusterCodec.fromWire(request.getKeySchema()),
-                                            TableSettingsCodec.fromWire(request.getSettings()),
-                                            request.getIndexesList().stream()
-                                                    .map(IndexCodec::fromWire)
-                                                    .toList(),
-                                            request.hasStream()
-                                                    ? Optional.of(
-                                                            StreamCodec.fromWire(
-                                                                    request.getStream()))
-                                                    : Optional.empty(),
-                                            UUID.randomUUID().toString(),
-                                            token,
-                                            clock.instant()));
+                    Table made = create(request, token, ManagedState.NONE);
                     return response(waits.awaitTimeToLive(waits.awaitCreated(made)));
                 });
+    }
+
+    Table create(CreateTableRequest request, String token, ManagedState managed)
+            throws InterruptedException {
+        TableName name = new TableName(request.getTable());
+        request.getIndexesList().forEach(TablesService::requireProjectedOnce);
+        requireValidTags(TableSettingsCodec.fromWire(request.getSettings()).tags());
+        gate.requireLeading();
+        awaitLevel(RequiredLevel.of(request));
+        waits.awaitFree(name);
+        return run(
+                new Command.CreateTable(
+                        name,
+                        ClusterCodec.fromWire(request.getKeySchema()),
+                        TableSettingsCodec.fromWire(request.getSettings()),
+                        request.getIndexesList().stream().map(IndexCodec::fromWire).toList(),
+                        request.hasStream()
+                                ? Optional.of(StreamCodec.fromWire(request.getStream()))
+                                : Optional.empty(),
+                        UUID.randomUUID().toString(),
+                        token,
+                        clock.instant(),
+                        managed));
     }
 
     @Override
@@ -169,10 +177,15 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
     public void deleteTable(DeleteTableRequest request, StreamObserver<TableResponse> reply) {
         Calls.answer(
                 reply,
-                () -> response(run(new Command.DeleteTable(new TableName(request.getTable())))));
+                () ->
+                        response(
+                                run(
+                                        new Command.DeleteTable(
+                                                new TableName(request.getTable()),
+                                                clock.instant()))));
     }
 
-    private Table run(Command command) throws InterruptedException {
+    Table run(Command command) throws InterruptedException {
         return switch (Calls.run(commands, gate, command)) {
             case Reply.OfTable(Table table) -> table;
             case Reply.Done _, Reply.OfSplit _, Reply.OfMerge _, Reply.Refused _ ->
@@ -244,7 +257,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
         return page.build();
     }
 
-    private TableResponse response(Table table) {
+    TableResponse response(Table table) {
         return sized(sizes.of(table));
     }
 

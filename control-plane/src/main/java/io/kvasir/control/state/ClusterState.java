@@ -197,8 +197,8 @@ public final class ClusterState {
         return changing.stream().flatMap(name -> table(name).stream()).toList();
     }
 
-    /// The tables that have an ended stream.
-    public List<TableEntry> tablesWithEndedStreams() {
+    /// The tables that are retained after their deletion, or have an ended stream.
+    public List<TableEntry> tablesWithRetention() {
         return outlived.stream().flatMap(name -> table(name).stream()).toList();
     }
 
@@ -302,7 +302,7 @@ public final class ClusterState {
         tables = tables.plus(name, entry);
         dropping = entry.dropped().isEmpty() ? dropping.minus(name) : dropping.plus(name);
         changing = entry.isBeingChanged() ? changing.plus(name) : changing.minus(name);
-        outlived = entry.hasEndedStream() ? outlived.plus(name) : outlived.minus(name);
+        outlived = entry.hasRetention() ? outlived.plus(name) : outlived.minus(name);
     }
 
     private void putPartition(PartitionEntry entry) {

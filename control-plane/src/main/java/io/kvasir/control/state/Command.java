@@ -16,6 +16,8 @@ import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import io.kvasir.model.table.managed.ManagedState;
+import io.kvasir.proto.internal.v1.ManagedChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -38,10 +40,24 @@ public sealed interface Command {
             Optional<StreamSettings> stream,
             String id,
             String token,
-            Instant at)
+            Instant at,
+            ManagedState managed)
             implements Command {
         public CreateTable {
             indexes = List.copyOf(indexes);
+        }
+
+        /// A table that no job fills.
+        public CreateTable(
+                TableName name,
+                KeySchema keySchema,
+                TableSettings settings,
+                List<Index> indexes,
+                Optional<StreamSettings> stream,
+                String id,
+                String token,
+                Instant at) {
+            this(name, keySchema, settings, indexes, stream, id, token, at, ManagedState.NONE);
         }
 
         /// A table with default settings, no indexes and no stream.
@@ -61,7 +77,10 @@ public sealed interface Command {
 
     record UpdateTable(TableName name, TableChange change, Instant at) implements Command {}
 
-    record DeleteTable(TableName name) implements Command {}
+    record DeleteTable(TableName name, Instant at) implements Command {}
+
+    /// Changes a table's managed state, together with the settings in `update`.
+    record ChangeManaged(UpdateTable update, ManagedChange change) implements Command {}
 
     /// Records that all partitions have fully applied this version of a table's rules.
     record SettleRules(TableName name, String id, long version) implements Command {}

@@ -22,10 +22,12 @@ import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// The command evaluator, which runs only on the leader. Its decisions become records that replicas
 /// merely replay, so members of different versions cannot diverge.
@@ -40,6 +42,7 @@ public final class Evaluator {
             case Command.RegisterNode register -> registerNode(state, register.node());
             case Command.CreateTable create -> createTable(state, create);
             case Command.UpdateTable update -> updateTable(state, update);
+            case Command.ChangeManaged change -> changeManaged(state, change);
             case Command.DeleteTable delete -> deleteTable(state, delete);
             case Command.SettleRules settle -> settleRules(state, settle);
             case Command.SettleStreams settle -> settleStreams(state, settle);
@@ -113,9 +116,10 @@ public final class Evaluator {
                     StreamChanges.made(state, made.entry(), create.stream(), create.at());
             ThroughputChanges.check(state, streaming.table());
             PolicyChanges.check(state, streaming.table());
+            TableEntry managed = ManagedChanges.made(state, streaming, create.managed());
             return new Evaluation(
-                    List.of(new CountersPut(made.counters()), new TablePut(streaming)),
-                    new Reply.OfTable(streaming.table()));
+                    List.of(new CountersPut(made.counters()), new TablePut(managed)),
+                    new Reply.OfTable(managed.table()));
         } catch (InvalidArgumentException e) {
             return refused(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         } catch (RequestFailedException e) {
@@ -128,7 +132,11 @@ public final class Evaluator {
         if (table.state() == Table.State.DELETING) {
             return refused(
                     ErrorCode.TABLE_IN_USE,
-                    "Table is being deleted: " + create.name() + "; its name is free afterwards");
+                    "Table is being deleted: "
+                            + create.name()
+                            + (present.isRetained()
+                                    ? "; its name is free once its last writes are archived, or its recovery is switched off"
+                                    : "; its name is free afterwards"));
         }
         boolean sameRequest = !create.token().isEmpty() && create.token().equals(present.token());
         if (!sameRequest) {
@@ -150,44 +158,60 @@ public final class Evaluator {
     private static Evaluation deleteTable(ClusterState state, Command.DeleteTable delete) {
         Optional<TableEntry> present = state.table(delete.name());
         if (present.isEmpty()) {
-            return refused(ErrorCode.TABLE_NOT_FOUND, "Table not found: " + delete.name());
+            return notFound(delete.name());
         }
-        Table table = present.get().table();
-        if (present.get().isDeleted()) {
-            // A retry after a lost response.
-            return Evaluation.unchanged(new Reply.OfTable(table));
-        }
-        if (table.settings().deletionProtection()) {
+        TableEntry entry = present.get();
+        if (!entry.isDeleted() && entry.table().managed().isReplicated()) {
             return refused(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "Resource cannot be deleted as it is currently protected against deletion."
-                            + " Disable deletion protection first.");
+                    ErrorCode.TABLE_IN_USE,
+                    "Table "
+                            + delete.name()
+                            + " is a replica of a global table; remove the replica instead");
         }
-        return changed(present.get(), table.in(Table.State.DELETING));
+        return changeTable(
+                state,
+                entry,
+                TableChange.NONE,
+                delete.at(),
+                each -> ManagedChanges.deleted(each, delete.at()));
     }
 
     private static Evaluation updateTable(ClusterState state, Command.UpdateTable update) {
-        Optional<TableEntry> present = state.presentTable(update.name());
-        if (present.isEmpty()) {
-            return refused(ErrorCode.TABLE_NOT_FOUND, "Table not found: " + update.name());
-        }
-        TableEntry entry = present.get();
+        return state.presentTable(update.name())
+                .map(entry ->
+                        changeTable(
+                                state,
+                                entry,
+                                update.change(),
+                                update.at(),
+                                UnaryOperator.identity()))
+                .orElseGet(() -> notFound(update.name()));
+    }
+
+    private static Evaluation changeManaged(ClusterState state, Command.ChangeManaged command) {
+        Command.UpdateTable update = command.update();
+        UnaryOperator<TableEntry> managed =
+                entry -> ManagedChanges.applied(state, entry, command.change(), update.at());
+        return state.table(update.name())
+                .filter(entry -> entry.table().id().equals(command.change().getTableId()))
+                .map(entry -> changeTable(state, entry, update.change(), update.at(), managed))
+                .orElseGet(() -> notFound(update.name()));
+    }
+
+    private static Evaluation notFound(TableName name) {
+        return refused(ErrorCode.TABLE_NOT_FOUND, "Table not found: " + name);
+    }
+
+    /// Applies a change of the managed state and one of the settings, both or neither.
+    private static Evaluation changeTable(
+            ClusterState state,
+            TableEntry entry,
+            TableChange change,
+            Instant at,
+            UnaryOperator<TableEntry> managed) {
         try {
-            TableSettings settings = update.change().appliedTo(entry.table().settings());
-            TableEntry expiring = ExpiryChanges.applied(entry, update.change(), settings);
-            ExpiryChanges.requireLevel(state, expiring);
-            IndexChanges.Changed changed =
-                    IndexChanges.applied(state, expiring, update.change().indexes());
-            TableEntry streaming =
-                    StreamChanges.applied(
-                            state, changed.entry(), update.change().stream(), update.at());
-            TableEntry tagged =
-                    StreamChanges.tagged(state, streaming, update.change().streamTags());
-            TableEntry guarded =
-                    PolicyChanges.applied(state, tagged, update.change().resourcePolicy());
-            TableEntry updated =
-                    ThroughputChanges.applied(
-                            state, entry.table(), guarded, update.change(), update.at());
+            IndexChanges.Changed changed = withSettings(state, managed.apply(entry), change, at);
+            TableEntry updated = changed.entry();
             if (updated.equals(entry)) {
                 return Evaluation.unchanged(new Reply.OfTable(entry.table()));
             }
@@ -204,6 +228,23 @@ public final class Evaluator {
         }
     }
 
+    private static IndexChanges.Changed withSettings(
+            ClusterState state, TableEntry entry, TableChange change, Instant at) {
+        if (change.equals(TableChange.NONE)) {
+            return new IndexChanges.Changed(entry, state.counters());
+        }
+        TableSettings settings = change.appliedTo(entry.table().settings());
+        TableEntry expiring = ExpiryChanges.applied(entry, change, settings);
+        ExpiryChanges.requireLevel(state, expiring);
+        IndexChanges.Changed changed = IndexChanges.applied(state, expiring, change.indexes());
+        TableEntry streaming = StreamChanges.applied(state, changed.entry(), change.stream(), at);
+        TableEntry tagged = StreamChanges.tagged(state, streaming, change.streamTags());
+        TableEntry guarded = PolicyChanges.applied(state, tagged, change.resourcePolicy());
+        return new IndexChanges.Changed(
+                ThroughputChanges.applied(state, entry.table(), guarded, change, at),
+                changed.counters());
+    }
+
     private static Optional<TableEntry> beingChanged(
             ClusterState state, TableName name, String id, long version) {
         return state.table(name)
@@ -214,6 +255,7 @@ public final class Evaluator {
 
     private static Evaluation settleStreams(ClusterState state, Command.SettleStreams settle) {
         return beingChanged(state, settle.name(), settle.id(), settle.version())
+                .map(ManagedChanges::settled)
                 .map(entry -> Evaluation.done(new TablePut(StreamChanges.settled(entry))))
                 .orElseGet(() -> Evaluation.unchanged(new Reply.Done()));
     }
@@ -232,16 +274,12 @@ public final class Evaluator {
         if (present.isEmpty()) {
             return Evaluation.unchanged(new Reply.Done());
         }
-        TableEntry entry = present.get().settled();
+        TableEntry entry = ManagedChanges.settled(present.get().settled());
         Table table = entry.table();
         ExpiryStatus expiry = table.expiry().isOn() ? ExpiryStatus.ENABLED : ExpiryStatus.DISABLED;
         TableEntry settled =
                 IndexChanges.settled(StreamChanges.settled(entry.with(table.with(expiry))));
         return new Evaluation(List.of(new TablePut(settled)), new Reply.OfTable(settled.table()));
-    }
-
-    private static Evaluation changed(TableEntry entry, Table table) {
-        return new Evaluation(List.of(new TablePut(entry.with(table))), new Reply.OfTable(table));
     }
 
     private static Evaluation finishDrop(ClusterState state, Command.FinishDrop finish) {

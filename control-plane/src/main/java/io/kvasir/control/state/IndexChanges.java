@@ -47,6 +47,12 @@ final class IndexChanges {
             return changed;
         }
         requireLevel(state);
+        if (entry.table().state() == Table.State.CREATING
+                && entry.table().managed().rulesVersion() != 0) {
+            // The indexes of a new table are not backfilled.
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_IN_USE, "Table is being created: " + entry.table().name());
+        }
         requireOneAtATime(entry.table(), changes);
         for (IndexChange change : changes) {
             changed =
@@ -152,6 +158,9 @@ final class IndexChanges {
 
     /// Advances the table and its indexes once all partitions have fully applied its rules.
     static TableEntry settled(TableEntry entry) {
+        if (entry.table().managed().fill().isPresent()) {
+            return entry;
+        }
         boolean isNew = entry.table().state() == Table.State.CREATING;
         TableEntry settled = isNew ? entry.with(entry.table().in(Table.State.ACTIVE)) : entry;
         for (Index index : entry.table().indexes()) {

@@ -43,6 +43,11 @@ public record TableEntry(
         return table.state() == Table.State.DELETING;
     }
 
+    /// Whether it is deleted, but its items and change log are kept for the archive.
+    boolean isRetained() {
+        return table.managed().retainedUntil().isPresent();
+    }
+
     TableEntry with(Table changed) {
         return new TableEntry(
                 changed,
@@ -129,13 +134,14 @@ public record TableEntry(
 
     /// Whether its partitions have yet to receive or finish applying its rules.
     boolean isBeingChanged() {
-        return rulesVersion > rulesSettled && !isDeleted();
+        return rulesVersion > rulesSettled && (!isDeleted() || isRetained());
     }
 
-    /// Whether it has an ended stream, which is kept while it is still readable.
-    boolean hasEndedStream() {
-        return !isDeleted()
-                && table.streams().stream().anyMatch(stream -> stream.endedAt().isPresent());
+    /// Whether it, or one of its streams, has ended and is kept for a limited time.
+    boolean hasRetention() {
+        return isDeleted()
+                ? isRetained()
+                : table.streams().stream().anyMatch(stream -> stream.endedAt().isPresent());
     }
 
     /// The indexes that partitions must maintain. A new table's indexes need no backfill and are
@@ -154,7 +160,7 @@ public record TableEntry(
     /// The keyspaces whose items must be removed: those of a deleted table and its indexes, and
     /// those of deleted indexes once no partition writes to them.
     public List<KeyspaceId> dropped() {
-        if (!isDeleted() && (table.indexes().isEmpty() || isBeingChanged())) {
+        if (isRetained() || (!isDeleted() && (table.indexes().isEmpty() || isBeingChanged()))) {
             return List.of();
         }
         List<KeyspaceId> ofIndexes =

@@ -109,7 +109,7 @@ class CapacitySharesTest {
     void deletedTableLosesItsName() {
         create(TableChange.builder());
         assertThat(report("a", 1).getTable()).isEqualTo("Orders");
-        run(new Command.DeleteTable(NAME));
+        run(new Command.DeleteTable(NAME, Instant.EPOCH));
         assertThat(report("a", 1).getTable()).isEmpty();
     }
 

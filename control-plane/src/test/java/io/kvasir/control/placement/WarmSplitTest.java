@@ -127,7 +127,7 @@ class WarmSplitTest {
         split(new Command.SplitPartition(last, Optional.of(beyond), false, "", Instant.EPOCH));
 
         assertThat(merged()).containsExactly(beyond);
-        cluster.submit(new Command.DeleteTable(NAME));
+        cluster.submit(new Command.DeleteTable(NAME, Instant.EPOCH));
         assertThat(merged()).containsExactly(boundaries(keyspace).getFirst());
     }
 }

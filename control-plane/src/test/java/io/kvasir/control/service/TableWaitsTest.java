@@ -84,7 +84,8 @@ class TableWaitsTest {
     @Test
     void deletingTheTableEndsTheWaitForItsStream() throws Exception {
         Table table = enablingStream().table(NAME).orElseThrow().table();
-        ClusterState deleted = after(enablingStream(), new Command.DeleteTable(NAME));
+        ClusterState deleted =
+                after(enablingStream(), new Command.DeleteTable(NAME, Instant.EPOCH));
         for (ClusterState state : List.of(deleted, at(Level.OF_BUILD))) {
             assertThat(new TableWaits(() -> state).awaitStream(table).state())
                     .isEqualTo(Table.State.DELETING);

@@ -117,7 +117,7 @@ class ClusterStateTest {
                             Long.toHexString(random.nextLong()),
                             random.nextBoolean() ? "" : "token",
                             Instant.ofEpochSecond(random.nextInt(), 123_456_789));
-            case 3 -> new Command.DeleteTable(name);
+            case 3 -> new Command.DeleteTable(name, Instant.EPOCH);
             case 4 ->
                     new Command.FinishDrop(
                             name, state.table(name).map(entry -> entry.table().id()).orElse(""));
@@ -199,7 +199,7 @@ class ClusterStateTest {
             state = done(state, create(name, "id-" + i, ""));
             Table table = state.table(name).orElseThrow().table();
             assertThat(seen.add(table.keyspace())).isTrue();
-            state = done(state, new Command.DeleteTable(name));
+            state = done(state, new Command.DeleteTable(name, Instant.EPOCH));
             state = done(state, new Command.FinishDrop(name, table.id()));
             assertThat(state.table(name)).isEmpty();
         }
@@ -232,10 +232,13 @@ class ClusterStateTest {
     void deletedTableDisappearsButKeepsNameUntilDropped() {
         TableName name = new TableName("orders");
         ClusterState state = done(ClusterState.EMPTY, create(name, "first", "token"));
-        state = done(state, new Command.DeleteTable(name));
+        state = done(state, new Command.DeleteTable(name, Instant.EPOCH));
 
         assertThat(code(state, create(name, "second", "token"))).isEqualTo(ErrorCode.TABLE_IN_USE);
-        assertThat(Evaluator.evaluate(state, new Command.DeleteTable(name)).records()).isEmpty();
+        assertThat(
+                        Evaluator.evaluate(state, new Command.DeleteTable(name, Instant.EPOCH))
+                                .records())
+                .isEmpty();
         assertThat(code(state, new Command.UpdateTable(name, TableChange.NONE, Instant.EPOCH)))
                 .isEqualTo(ErrorCode.TABLE_NOT_FOUND);
         assertThat(Evaluator.evaluate(state, new Command.FinishDrop(name, "other")).records())

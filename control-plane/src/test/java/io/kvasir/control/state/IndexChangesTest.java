@@ -165,7 +165,7 @@ class IndexChangesTest {
     void aDeletedTableIsDroppedWithItsGlobalIndexes() {
         create(byMail(), index("by-city", Index.Scope.LOCAL, "id", "city"));
         settle();
-        run(new Command.DeleteTable(NAME));
+        run(new Command.DeleteTable(NAME, Instant.EPOCH));
         assertThat(entry().dropped())
                 .containsExactly(
                         entry().table().keyspace(),

@@ -2,6 +2,7 @@ package io.kvasir.model.table;
 
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.table.managed.ManagedState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,8 @@ public record Table(
         List<Index> indexes,
         List<ChangeStream> streams,
         Optional<TableSize> size,
-        SettingsHistory history) {
+        SettingsHistory history,
+        ManagedState managed) {
     public Table {
         indexes = List.copyOf(indexes);
         streams = List.copyOf(streams);
@@ -54,7 +56,8 @@ public record Table(
                 indexes,
                 streams,
                 size,
-                SettingsHistory.NONE);
+                SettingsHistory.NONE,
+                ManagedState.NONE);
     }
 
     /// Creates a table without streams, of unknown size.
@@ -121,37 +124,43 @@ public record Table(
     public Table in(State other) {
         return new Table(
                 name, id, keyspace, keySchema, other, createdAt, settings, expiry, indexes, streams,
-                size, history);
+                size, history, managed);
     }
 
     public Table with(TableSettings others) {
         return new Table(
                 name, id, keyspace, keySchema, state, createdAt, others, expiry, indexes, streams,
-                size, history);
+                size, history, managed);
     }
 
     public Table with(ExpiryStatus status) {
         return new Table(
                 name, id, keyspace, keySchema, state, createdAt, settings, status, indexes, streams,
-                size, history);
+                size, history, managed);
     }
 
     public Table with(List<Index> others) {
         return new Table(
                 name, id, keyspace, keySchema, state, createdAt, settings, expiry, others, streams,
-                size, history);
+                size, history, managed);
     }
 
     public Table withStreams(List<ChangeStream> others) {
         return new Table(
                 name, id, keyspace, keySchema, state, createdAt, settings, expiry, indexes, others,
-                size, history);
+                size, history, managed);
     }
 
     public Table with(Optional<TableSize> known) {
         return new Table(
                 name, id, keyspace, keySchema, state, createdAt, settings, expiry, indexes, streams,
-                known, history);
+                known, history, managed);
+    }
+
+    public Table with(ManagedState other) {
+        return new Table(
+                name, id, keyspace, keySchema, state, createdAt, settings, expiry, indexes, streams,
+                size, history, other);
     }
 
     /// Returns a copy whose history, and that of its indexes, records the differences from `before`
@@ -170,7 +179,7 @@ public record Table(
                         .toList();
         return new Table(
                 name, id, keyspace, keySchema, state, createdAt, settings, expiry, changed, streams,
-                size, recorded);
+                size, recorded, managed);
     }
 
     /// Returns the newest stream, even if it is disabled.
@@ -183,7 +192,7 @@ public record Table(
     }
 
     public enum State {
-        /// Routers may not know the table yet.
+        /// Routers may not know the table yet, or a job is still filling it.
         CREATING,
         /// The table serves requests.
         ACTIVE,

@@ -14,6 +14,7 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.kvasir.proto.internal.v1.ControlPeersGrpc;
 import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.InspectionGrpc;
+import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.tls.Role;
@@ -42,6 +43,8 @@ final class RoleRules extends ServerTransportFilter implements ServerInterceptor
                     ServerReflectionGrpc.SERVICE_NAME,
                     Role.ROUTER,
                     TablesGrpc.SERVICE_NAME,
+                    Role.ROUTER,
+                    ManagedTablesGrpc.SERVICE_NAME,
                     Role.ROUTER,
                     ClusterGrpc.SERVICE_NAME,
                     Role.ROUTER,

@@ -1,0 +1,158 @@
+package io.kvasir.routing;
+
+import io.grpc.MethodDescriptor;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableChange;
+import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.managed.ManagedState;
+import io.kvasir.model.table.managed.Replication;
+import io.kvasir.model.table.managed.StrongReplica;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.ManagedCodec;
+import io.kvasir.proto.TableSettingsCodec;
+import io.kvasir.proto.internal.v1.CreateManagedRequest;
+import io.kvasir.proto.internal.v1.ManagedChange;
+import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
+import io.kvasir.proto.v1.CreateTableRequest;
+import io.kvasir.proto.v1.DescribeTableRequest;
+import io.kvasir.proto.v1.TableResponse;
+import io.kvasir.proto.v1.UpdateTableRequest;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/// A blocking client that changes the [ManagedState] of tables. A `Table` argument stands for its
+/// name and id, so a change never reaches a later table of that name. Methods return the changed
+/// table, and throw `RequestFailedException`.
+public final class ManagedTables {
+    private final RoutingCore core;
+    private volatile boolean hasLevel;
+
+    public ManagedTables(RoutingCore core) {
+        this.core = core;
+    }
+
+    /// The tables of the cached map. Those that are being deleted may be missing.
+    public Collection<Table> cached() {
+        return core.map().tables();
+    }
+
+    /// Reads a table from the control plane, also if it is being deleted.
+    public Optional<Table> find(TableName name, Caller caller) {
+        var request = DescribeTableRequest.newBuilder().setTable(name.value()).build();
+        try {
+            return Optional.of(
+                    call(ManagedTablesGrpc.getDescribeManagedMethod(), request, false, caller));
+        } catch (RequestFailedException e) {
+            if (e.code() != ErrorCode.TABLE_NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /// Fails with INVALID_ARGUMENT until all servers support backups and global tables.
+    public void requireLevel(Caller caller) {
+        if (!hasLevel) {
+            // The control plane checks the level before it looks for the table.
+            find(new TableName("kvasir.level"), caller);
+            hasLevel = true;
+        }
+    }
+
+    /// Creates a table for the job that `managed` names, or returns the one that this job created.
+    public Table create(CreateTableRequest table, ManagedState managed, Caller caller) {
+        var request =
+                CreateManagedRequest.newBuilder()
+                        .setTable(table)
+                        .setManaged(ManagedCodec.toWire(managed));
+        return call(ManagedTablesGrpc.getCreateManagedMethod(), request.build(), true, caller);
+    }
+
+    /// Ends the fill. The table becomes ACTIVE once all partitions reject the job's writes.
+    public Table finishFill(Table table, Caller caller) {
+        return send(change(table).setFinishFill(true), caller);
+    }
+
+    public Table enableRecovery(Table table, int days, String archive, Caller caller) {
+        ManagedChange.Builder change = change(table);
+        change.getEnableRecoveryBuilder().setDays(days).setArchive(archive);
+        return send(change, caller);
+    }
+
+    /// Also releases a deleted table.
+    public Table disableRecovery(Table table, Caller caller) {
+        return send(change(table).setDisableRecovery(true), caller);
+    }
+
+    /// Makes the change log record old images, and prevents the table's deletion.
+    public Table hold(Table table, String backupId, Caller caller) {
+        return send(change(table).setHold(backupId), caller);
+    }
+
+    public Table releaseHold(Table table, String backupId, Caller caller) {
+        return send(change(table).setReleaseHold(backupId), caller);
+    }
+
+    /// Deletes a table, even if it is replicated.
+    public Table delete(Table table, Caller caller) {
+        return send(change(table).setDelete(true), caller);
+    }
+
+    /// Lets nodes remove a deleted table, whose last writes are archived.
+    public Table release(Table table, Caller caller) {
+        return send(change(table).setRelease(true), caller);
+    }
+
+    /// Fails with PRECONDITION_FAILED unless the revision follows the stored one.
+    public Table replicate(
+            Table table, Replication replication, TableChange settings, Caller caller) {
+        return send(
+                change(table)
+                        .setUpdate(TableSettingsCodec.toWire(table.name(), settings))
+                        .setReplication(ManagedCodec.toWire(replication)),
+                caller);
+    }
+
+    /// Fails with PRECONDITION_FAILED unless the stored replicas are those of `table`.
+    public Table setStrongReplicas(Table table, List<StrongReplica> wanted, Caller caller) {
+        ManagedChange.Builder change = change(table);
+        change.getStrongReplicasBuilder()
+                .addAllExpected(ManagedCodec.toWire(table.managed().strongReplicas()))
+                .addAllWanted(ManagedCodec.toWire(wanted));
+        return send(change, caller);
+    }
+
+    private static ManagedChange.Builder change(Table table) {
+        return ManagedChange.newBuilder()
+                .setUpdate(UpdateTableRequest.newBuilder().setTable(table.name().value()))
+                .setTableId(table.id());
+    }
+
+    private Table send(ManagedChange.Builder change, Caller caller) {
+        return call(ManagedTablesGrpc.getChangeManagedMethod(), change.build(), true, caller);
+    }
+
+    private <Q> Table call(
+            MethodDescriptor<Q, TableResponse> method, Q request, boolean write, Caller caller) {
+        try {
+            // Reads bypass the catalog: a late response would replace a newer table in its cache.
+            var reply =
+                    write
+                            ? core.catalog().call(method, request, true, caller.deadline())
+                            : core.controlPlane().call(method, request, false, caller.deadline());
+            return ClusterCodec.fromWire(DataPlane.await(reply).getTable());
+        } catch (RequestFailedException e) {
+            throw e.code() == ErrorCode.UNSUPPORTED
+                    ? new RequestFailedException(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "Backups and global tables require cluster level "
+                                    + Level.CHANGE_LOG
+                                    + "; `kvasir cluster status` names the servers to upgrade")
+                    : e;
+        }
+    }
+}

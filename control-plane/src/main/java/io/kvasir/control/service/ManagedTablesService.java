@@ -1,0 +1,97 @@
+package io.kvasir.control.service;
+
+import io.grpc.stub.StreamObserver;
+import io.kvasir.control.state.ClusterState;
+import io.kvasir.control.state.Command;
+import io.kvasir.control.state.ManagedChanges;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.managed.ManagedState;
+import io.kvasir.proto.ManagedCodec;
+import io.kvasir.proto.TableSettingsCodec;
+import io.kvasir.proto.internal.v1.CreateManagedRequest;
+import io.kvasir.proto.internal.v1.ManagedChange;
+import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
+import io.kvasir.proto.v1.DescribeTableRequest;
+import io.kvasir.proto.v1.TableResponse;
+import java.time.InstantSource;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+
+/// The kvasir.internal.v1.ManagedTables service, which is linearizable like [TablesService].
+final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase {
+    private final TablesService tables;
+    private final LeaderGate gate;
+    private final Supplier<ClusterState> state;
+    private final TableWaits waits;
+    private final InstantSource clock;
+
+    ManagedTablesService(
+            TablesService tables,
+            LeaderGate gate,
+            Supplier<ClusterState> state,
+            TableWaits waits,
+            InstantSource clock) {
+        this.tables = tables;
+        this.gate = gate;
+        this.state = state;
+        this.waits = waits;
+        this.clock = clock;
+    }
+
+    @Override
+    public void createManaged(CreateManagedRequest request, StreamObserver<TableResponse> reply) {
+        answer(
+                reply,
+                () -> {
+                    ManagedState managed = ManagedCodec.fromWire(request.getManaged());
+                    return waits.awaitManaged(
+                            tables.create(request.getTable(), managed.fill().orElse(""), managed));
+                });
+    }
+
+    @Override
+    public void changeManaged(ManagedChange request, StreamObserver<TableResponse> reply) {
+        answer(
+                reply,
+                () -> {
+                    var update =
+                            new Command.UpdateTable(
+                                    new TableName(request.getUpdate().getTable()),
+                                    TableSettingsCodec.fromWire(request.getUpdate()),
+                                    clock.instant());
+                    Table changed = tables.run(new Command.ChangeManaged(update, request));
+                    return request.hasFinishFill() ? waits.awaitCreated(changed) : changed;
+                });
+    }
+
+    @Override
+    public void describeManaged(DescribeTableRequest request, StreamObserver<TableResponse> reply) {
+        answer(
+                reply,
+                () -> {
+                    gate.fence();
+                    ManagedChanges.requireLevel(state.get());
+                    return state.get()
+                            .table(new TableName(request.getTable()))
+                            .orElseThrow(() ->
+                                    new RequestFailedException(
+                                            ErrorCode.TABLE_NOT_FOUND,
+                                            "Table not found: " + request.getTable()))
+                            .table();
+                });
+    }
+
+    private void answer(StreamObserver<TableResponse> reply, Callable<Table> call) {
+        Calls.answer(
+                reply,
+                () -> {
+                    gate.requireLeading();
+                    waits.awaitLevel(Level.CHANGE_LOG);
+                    return tables.response(call.call());
+                });
+    }
+}

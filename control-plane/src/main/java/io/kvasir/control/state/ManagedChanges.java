@@ -1,0 +1,205 @@
+package io.kvasir.control.state;
+
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.managed.ManagedState;
+import io.kvasir.model.table.managed.Recovery;
+import io.kvasir.model.table.managed.Replication;
+import io.kvasir.model.table.managed.StrongReplica;
+import io.kvasir.proto.ManagedCodec;
+import io.kvasir.proto.internal.v1.ManagedChange;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The evaluation of changes to a table's [ManagedState], and of its deletion. Rejections are
+/// thrown as `InvalidArgumentException` or `RequestFailedException`.
+public final class ManagedChanges {
+    static final int BACKUP_HOLDS_MAX = 50;
+
+    private ManagedChanges() {}
+
+    public static void requireLevel(ClusterState state) {
+        state.requireLevel(Level.CHANGE_LOG, "Backups and global tables");
+    }
+
+    /// Sets the state of a new table, which is CREATING until its fill has ended.
+    static TableEntry made(ClusterState state, TableEntry entry, ManagedState wanted) {
+        if (wanted.equals(ManagedState.NONE)) {
+            return entry;
+        }
+        requireLevel(state);
+        ManagedState unapplied =
+                wanted.replication()
+                        .map(each -> wanted.withReplication(each.withAppliedRevision(0)))
+                        .orElse(wanted);
+        return withNewRules(entry.with(entry.table().in(Table.State.CREATING)), unapplied);
+    }
+
+    static TableEntry applied(
+            ClusterState state, TableEntry entry, ManagedChange change, Instant at) {
+        requireLevel(state);
+        Table table = entry.table();
+        ManagedState now = table.managed();
+        if (entry.isDeleted()
+                && !(change.hasDelete() || change.hasRelease() || change.hasDisableRecovery())) {
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_NOT_FOUND, "Table not found: " + table.name());
+        }
+        return switch (change.getChangeCase()) {
+            case ENABLE_RECOVERY -> with(entry, recovering(table, change, at));
+            case DISABLE_RECOVERY ->
+                    with(
+                            entry,
+                            now.withRecovery(Optional.empty()).withRetainedUntil(Optional.empty()));
+            case HOLD -> with(entry, held(table, change.getHold()));
+            case RELEASE_HOLD ->
+                    with(
+                            entry,
+                            now.withBackupHolds(
+                                    now.backupHolds().stream()
+                                            .filter(id -> !id.equals(change.getReleaseHold()))
+                                            .toList()));
+            case FINISH_FILL -> with(entry, now.withFill(""));
+            case REPLICATION ->
+                    with(entry, replicated(table, ManagedCodec.fromWire(change.getReplication())));
+            case STRONG_REPLICAS -> with(entry, strong(table, change.getStrongReplicas()));
+            case DELETE -> deleted(entry, at);
+            case RELEASE -> with(entry, now.withRetainedUntil(Optional.empty()));
+            case CHANGE_NOT_SET -> throw new InvalidArgumentException("change is not set");
+        };
+    }
+
+    /// A table with recovery is frozen and retained, so that the archive gets its last writes.
+    static TableEntry deleted(TableEntry entry, Instant at) {
+        if (entry.isDeleted()) {
+            // A retry after a lost response.
+            return entry;
+        }
+        Table table = entry.table();
+        ManagedState now = table.managed();
+        if (table.settings().deletionProtection()
+                || now.strongReplicas().stream().anyMatch(StrongReplica::deletionProtection)) {
+            throw new InvalidArgumentException(
+                    "Resource cannot be deleted as it is currently protected against deletion."
+                            + " Disable deletion protection first.");
+        }
+        if (!now.backupHolds().isEmpty()) {
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_IN_USE,
+                    "Table "
+                            + table.name()
+                            + " is being backed up; wait for backup "
+                            + now.backupHolds().getFirst()
+                            + ", or delete it");
+        }
+        Instant end = at.plus(TableRulesCodec.BACKUP_LOG_RETENTION).truncatedTo(ChronoUnit.MILLIS);
+        return with(
+                entry.with(table.in(Table.State.DELETING)),
+                now.withRetainedUntil(now.recovery().map(_ -> end)));
+    }
+
+    /// Records that all partitions have the rules of the current state.
+    static TableEntry settled(TableEntry entry) {
+        ManagedState now = entry.table().managed();
+        ManagedState applied =
+                now.replication()
+                        .map(each -> now.withReplication(each.withAppliedRevision(each.revision())))
+                        .orElse(now);
+        return entry.with(entry.table().with(applied.withRules(now.rulesVersion(), false)));
+    }
+
+    private static TableEntry with(TableEntry entry, ManagedState wanted) {
+        if (!TableRulesCodec.managed(wanted)
+                .equals(TableRulesCodec.managed(entry.table().managed()))) {
+            return withNewRules(entry, wanted);
+        }
+        TableEntry changed = entry.with(entry.table().with(wanted));
+        return wanted.rulesPending() ? changed : settled(changed);
+    }
+
+    private static TableEntry withNewRules(TableEntry entry, ManagedState wanted) {
+        TableEntry next = entry.withNewRules();
+        return next.with(next.table().with(wanted.withRules(next.rulesVersion(), true)));
+    }
+
+    private static ManagedState recovering(Table table, ManagedChange change, Instant at) {
+        requireFilled(table);
+        var wanted = change.getEnableRecovery();
+        Instant since =
+                table.managed()
+                        .recovery()
+                        .filter(recovery -> recovery.archive().equals(wanted.getArchive()))
+                        .map(Recovery::enabledAt)
+                        .orElse(at.truncatedTo(ChronoUnit.MILLIS));
+        return table.managed()
+                .withRecovery(
+                        Optional.of(new Recovery(wanted.getDays(), wanted.getArchive(), since)));
+    }
+
+    private static ManagedState held(Table table, String backup) {
+        requireFilled(table);
+        List<String> holds =
+                Stream.concat(table.managed().backupHolds().stream(), Stream.of(backup))
+                        .distinct()
+                        .toList();
+        if (holds.size() > BACKUP_HOLDS_MAX) {
+            throw new RequestFailedException(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "Table "
+                            + table.name()
+                            + " has "
+                            + BACKUP_HOLDS_MAX
+                            + " backups in progress, which is the limit");
+        }
+        return table.managed().withBackupHolds(holds);
+    }
+
+    private static ManagedState replicated(Table table, Replication wanted) {
+        Optional<Replication> stored = table.managed().replication();
+        if (wanted.revision() != stored.map(Replication::revision).orElse(0L) + 1) {
+            throw changedConcurrently(table);
+        }
+        long applied = stored.map(Replication::appliedRevision).orElse(0L);
+        return inOneMode(
+                table, table.managed().withReplication(wanted.withAppliedRevision(applied)));
+    }
+
+    private static ManagedState strong(Table table, ManagedChange.StrongReplicas change) {
+        if (!ManagedCodec.fromWire(change.getExpectedList())
+                .equals(table.managed().strongReplicas())) {
+            throw changedConcurrently(table);
+        }
+        return inOneMode(
+                table,
+                table.managed().withStrongReplicas(ManagedCodec.fromWire(change.getWantedList())));
+    }
+
+    private static ManagedState inOneMode(Table table, ManagedState wanted) {
+        if (wanted.isReplicated() && !wanted.strongReplicas().isEmpty()) {
+            throw new InvalidArgumentException(
+                    "Table "
+                            + table.name()
+                            + " cannot have both eventually and strongly consistent replicas");
+        }
+        return wanted;
+    }
+
+    private static void requireFilled(Table table) {
+        if (table.managed().fill().isPresent()) {
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_IN_USE, "Table is being created: " + table.name());
+        }
+    }
+
+    private static RequestFailedException changedConcurrently(Table table) {
+        return new RequestFailedException(
+                ErrorCode.PRECONDITION_FAILED,
+                "The replicas of table " + table.name() + " were changed concurrently; try again");
+    }
+}
