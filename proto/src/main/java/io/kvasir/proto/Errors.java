@@ -176,9 +176,15 @@ public final class Errors {
     private static Status.Code statusCode(ErrorCode code) {
         return switch (code) {
             case INVALID_ARGUMENT, ITEM_TOO_LARGE, TOKEN_MISMATCH -> Status.Code.INVALID_ARGUMENT;
-            case TABLE_NOT_FOUND -> Status.Code.NOT_FOUND;
+            case TABLE_NOT_FOUND, BACKUP_NOT_FOUND -> Status.Code.NOT_FOUND;
             case TABLE_ALREADY_EXISTS -> Status.Code.ALREADY_EXISTS;
-            case TABLE_IN_USE, CONDITION_FAILED, NOT_LEADER, WRONG_PARTITION, PRECONDITION_FAILED ->
+            case TABLE_IN_USE,
+                    CONDITION_FAILED,
+                    NOT_LEADER,
+                    WRONG_PARTITION,
+                    PRECONDITION_FAILED,
+                    BACKUP_IN_USE,
+                    RECOVERY_UNAVAILABLE ->
                     Status.Code.FAILED_PRECONDITION;
             case THROTTLED, LIMIT_EXCEEDED -> Status.Code.RESOURCE_EXHAUSTED;
             case TRANSACTION_CANCELED, TRANSACTION_CONFLICT, TRANSACTION_IN_PROGRESS, REJECTED ->
@@ -186,7 +192,7 @@ public final class Errors {
             case NOT_CAUGHT_UP, UNAVAILABLE -> Status.Code.UNAVAILABLE;
             case OUTCOME_UNKNOWN -> Status.Code.UNKNOWN;
             case DEADLINE_EXCEEDED -> Status.Code.DEADLINE_EXCEEDED;
-            case TRIMMED -> Status.Code.OUT_OF_RANGE;
+            case TRIMMED, INVALID_RESTORE_TIME -> Status.Code.OUT_OF_RANGE;
             case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
             case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
             case UNSUPPORTED, OPERATION_NOT_FOUND -> Status.Code.UNIMPLEMENTED;

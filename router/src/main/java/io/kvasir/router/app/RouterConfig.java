@@ -39,7 +39,8 @@ public record RouterConfig(
         long cacheBytes,
         boolean strongIndexReads,
         DynamoDbConfig dynamodb,
-        SecurityConfig security) {
+        SecurityConfig security,
+        JobsConfig jobs) {
     public static final int GRPC_PORT_DEFAULT = 7400;
     public static final int HTTP_PORT_DEFAULT = 7480;
     public static final int DYNAMODB_PORT_DEFAULT = 8000;
@@ -75,7 +76,8 @@ public record RouterConfig(
                 CACHE_BYTES_DEFAULT,
                 false,
                 DynamoDbConfig.DEFAULT,
-                SecurityConfig.OFF);
+                SecurityConfig.OFF,
+                JobsConfig.NONE);
     }
 
     public static RouterConfig from(Settings settings) {
@@ -103,7 +105,8 @@ public record RouterConfig(
                 cacheBytes(settings),
                 settings.flag("strong-index-reads", false),
                 DynamoDbConfig.from(settings),
-                SecurityConfig.from(settings));
+                SecurityConfig.from(settings),
+                JobsConfig.from(settings));
     }
 
     private static long cacheBytes(Settings settings) {
@@ -139,6 +142,7 @@ public record RouterConfig(
                 cacheBytes,
                 strongIndexReads,
                 dynamodb,
-                security);
+                security,
+                jobs);
     }
 }

@@ -82,7 +82,8 @@ class LeaderlessPartitionTest {
                                 0,
                                 false,
                                 DynamoDbConfig.DEFAULT,
-                                SecurityConfig.OFF));
+                                SecurityConfig.OFF,
+                                JobsConfig.NONE));
         channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", router.grpcPort())
                         .usePlaintext()

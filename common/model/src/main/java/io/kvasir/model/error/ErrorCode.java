@@ -40,7 +40,14 @@ public enum ErrorCode {
     /// The message names a step that must come first. Retries fail until it is done.
     PRECONDITION_FAILED(25, Effect.NONE),
     /// The requested stream position is older than the retention period.
-    TRIMMED(26, Effect.NONE);
+    TRIMMED(26, Effect.NONE),
+    BACKUP_NOT_FOUND(27, Effect.NONE),
+    /// The backup is being created or restored.
+    BACKUP_IN_USE(28, Effect.NONE),
+    /// No archive is configured, or the table has no point-in-time recovery.
+    RECOVERY_UNAVAILABLE(29, Effect.NONE),
+    /// The table cannot be restored to the requested time.
+    INVALID_RESTORE_TIME(30, Effect.NONE);
 
     /// The effect that a request with this error may have had.
     public enum Effect {

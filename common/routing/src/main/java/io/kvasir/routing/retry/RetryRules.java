@@ -53,7 +53,11 @@ public final class RetryRules {
                     UNSUPPORTED,
                     OPERATION_NOT_FOUND,
                     PRECONDITION_FAILED,
-                    TRIMMED ->
+                    TRIMMED,
+                    BACKUP_NOT_FOUND,
+                    BACKUP_IN_USE,
+                    RECOVERY_UNAVAILABLE,
+                    INVALID_RESTORE_TIME ->
                     false;
         };
     }

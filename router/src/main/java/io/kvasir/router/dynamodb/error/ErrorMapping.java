@@ -36,6 +36,12 @@ public final class ErrorMapping {
             case PRECONDITION_FAILED ->
                     DynamoDbError.of(DynamoDbErrorType.RESOURCE_IN_USE, message);
             case TRIMMED -> DynamoDbError.of(DynamoDbErrorType.TRIMMED_DATA_ACCESS, message);
+            case BACKUP_NOT_FOUND -> DynamoDbError.of(DynamoDbErrorType.BACKUP_NOT_FOUND, message);
+            case BACKUP_IN_USE -> DynamoDbError.of(DynamoDbErrorType.BACKUP_IN_USE, message);
+            case RECOVERY_UNAVAILABLE ->
+                    DynamoDbError.of(DynamoDbErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE, message);
+            case INVALID_RESTORE_TIME ->
+                    DynamoDbError.of(DynamoDbErrorType.INVALID_RESTORE_TIME, message);
             case LIMIT_EXCEEDED -> DynamoDbError.of(DynamoDbErrorType.LIMIT_EXCEEDED, message);
             case TOKEN_MISMATCH ->
                     DynamoDbError.of(DynamoDbErrorType.IDEMPOTENT_PARAMETER_MISMATCH, message);

@@ -4,6 +4,7 @@ import io.grpc.Deadline;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
@@ -68,6 +69,17 @@ public final class Core {
             return result;
         } catch (RequestFailedException e) {
             throw failed(call, e);
+        }
+    }
+
+    /// The variant of `await` for requests that block.
+    public <T> T run(Call call, Function<Caller, T> request) {
+        try {
+            return request.apply(caller(call));
+        } catch (RequestFailedException e) {
+            throw failed(call, e);
+        } catch (InvalidArgumentException e) {
+            throw ErrorMapping.exception(Errors.of(e));
         }
     }
 

@@ -13,6 +13,10 @@ import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.IndexCodec;
+import io.kvasir.proto.TableSettingsCodec;
+import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
@@ -29,7 +33,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The CreateTable operation.
-final class CreateTableOperation implements BlockingOperation {
+public final class CreateTableOperation implements BlockingOperation {
     private static final Shape.Structure INPUT =
             TableSettingMember.addedTo(
                     structure("CreateTableInput")
@@ -98,6 +102,20 @@ final class CreateTableOperation implements BlockingOperation {
         Table shown = made.in(Table.State.CREATING);
         return JsonReply.object(reply ->
                 new TableDescription(shown, arn, clock.instant()).write(reply, "TableDescription"));
+    }
+
+    /// Validates and parses the `TableCreationParameters` of an import.
+    public static CreateTableRequest definition(Structure request) {
+        Throughputs.check(request);
+        KeySchema schema = keySchema(request);
+        List<Index> indexes = IndexDefinitions.of(request);
+        requireSupported(request);
+        return CreateTableRequest.newBuilder()
+                .setTable(request.text("TableName", ""))
+                .setKeySchema(ClusterCodec.toWire(schema))
+                .addAllIndexes(indexes.stream().map(IndexCodec::toWire).toList())
+                .setSettings(TableSettingsCodec.toWire(settings(request)))
+                .build();
     }
 
     private static TableSettings settings(Structure request) {
