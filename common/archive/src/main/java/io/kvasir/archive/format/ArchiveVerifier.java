@@ -64,7 +64,7 @@ public final class ArchiveVerifier {
                         gaps.add(
                                 name
                                         + " is missing: the backup is still running, was abandoned, or has lost it"));
-        TableArchive.all(archive).forEach(this::table);
+        TableArchive.all(archive, "").forEach(this::table);
         MapCopies.clusters(archive)
                 .forEach(cluster -> check(() -> MapCopies.newest(archive, cluster)));
     }
@@ -84,7 +84,12 @@ public final class ArchiveVerifier {
                 table.withTimeline(table::lostManifests)
                         .forEach(name -> add(new CorruptArchiveException(name, "is missing"))));
         Timeline timeline = table.timeline();
-        check(() -> gaps(table.tableName(), timeline.windows()));
+        check(() ->
+                gaps(
+                        table.newestManifest(timeline)
+                                .map(newest -> newest.getTable().getName())
+                                .orElse(table.id()),
+                        timeline.windows()));
         if (timeline.bases().isEmpty()) {
             return;
         }

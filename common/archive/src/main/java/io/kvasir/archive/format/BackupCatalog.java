@@ -35,6 +35,10 @@ public final class BackupCatalog {
         return String.format(Locale.ROOT, "%014d-%08x", nowMs, random.nextInt());
     }
 
+    public static long createdAtMs(String id) {
+        return Long.parseLong(id.substring(0, id.indexOf('-')));
+    }
+
     public static boolean isId(String text) {
         return ID.matcher(text).matches();
     }

@@ -2,10 +2,12 @@ package io.kvasir.archive.format;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
+import com.google.common.hash.Hashing;
 import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.RecoveryManifest;
 import io.kvasir.proto.v1.Table;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -21,7 +23,7 @@ import java.util.regex.Pattern;
 /// so clusters can share an archive.
 public final class TableArchive {
     private static final String TABLES = "tables/";
-    private static final Pattern ID = Pattern.compile("[0-9A-Za-z-]{1,64}");
+    private static final Pattern ENTRY = Pattern.compile("([0-9a-f]{64}/)?[0-9A-Za-z-]{1,64}");
     private static final Pattern TWO_NUMBERS = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})");
     private static final int LISTINGS_MAX = 4;
 
@@ -39,11 +41,17 @@ public final class TableArchive {
         this.pins = "recovery/" + tableId + "/pins/";
     }
 
-    public static List<TableArchive> all(BackupStore archive) {
-        return archive.list(TABLES).stream()
-                .filter(ID.asMatchPredicate())
-                .map(id -> new TableArchive(archive, id))
+    /// Returns the archived tables that have had a name, or all if it is empty.
+    public static List<TableArchive> all(BackupStore archive, String tableName) {
+        return archive.list(tableName.isEmpty() ? TABLES : directory(tableName)).stream()
+                .filter(ENTRY.asMatchPredicate())
+                .map(entry -> new TableArchive(archive, entry.substring(entry.indexOf('/') + 1)))
                 .toList();
+    }
+
+    /// Names are hashed, because some are not valid or not distinct in file systems.
+    private static String directory(String tableName) {
+        return TABLES + Hashing.sha256().hashString(tableName, StandardCharsets.UTF_8) + "/";
     }
 
     public String id() {
@@ -51,12 +59,17 @@ public final class TableArchive {
     }
 
     /// Adds the table to the archive's list of tables.
-    public void register(Table table) {
-        archive.put(TABLES + id, Table.newBuilder().setId(id).setName(table.getName()).build());
+    public void register(String tableName) {
+        archive.mark(directory(tableName) + id);
     }
 
-    public String tableName() {
-        return archive.get(TABLES + id, Table.parser()).getName();
+    /// Returns the manifest of the last segment, or of the newest base if that one is corrupt.
+    public Optional<RecoveryManifest> newestManifest(Timeline timeline) {
+        try {
+            return timeline.lastSegment().map(this::manifest);
+        } catch (CorruptArchiveException e) {
+            return Optional.of(manifest(timeline.newestBase().orElseThrow(() -> e)));
+        }
     }
 
     public Timeline timeline() {
@@ -232,8 +245,8 @@ public final class TableArchive {
     }
 
     /// Removes a table of which nothing is left from the archive's list of tables.
-    public void unregister() {
-        archive.delete(TABLES + id);
+    public void unregister(String tableName) {
+        archive.delete(directory(tableName) + id);
     }
 
     private long lowestPin(long nowMs) {

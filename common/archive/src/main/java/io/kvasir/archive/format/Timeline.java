@@ -55,6 +55,15 @@ public final class Timeline {
         return lastSegment().map(Span::to).orElse(0L);
     }
 
+    /// Returns the highest restorable version, or 0.
+    public long restorableEnd() {
+        return windows().stream().mapToLong(Window::to).max().orElse(0);
+    }
+
+    public Optional<Span> newestBase() {
+        return bases.reversed().stream().findFirst();
+    }
+
     /// Returns the version up to which the log after `from` has no gap.
     public long reach(long from) {
         long reached = from;

@@ -1,0 +1,331 @@
+package io.kvasir.jobs.backup;
+
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.store.Archives;
+import io.kvasir.jobs.JobRunner;
+import io.kvasir.jobs.Jobs;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.RecoveryJobState;
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.CreateBackupRequest;
+import io.kvasir.proto.v1.CreateBackupResponse;
+import io.kvasir.proto.v1.DeleteBackupRequest;
+import io.kvasir.proto.v1.DescribeBackupRequest;
+import io.kvasir.proto.v1.DescribeRecoveryRequest;
+import io.kvasir.proto.v1.DescribeRestoreRequest;
+import io.kvasir.proto.v1.ListBackupsRequest;
+import io.kvasir.proto.v1.ListBackupsResponse;
+import io.kvasir.proto.v1.ListRecoverableTablesRequest;
+import io.kvasir.proto.v1.ListRecoverableTablesResponse;
+import io.kvasir.proto.v1.RecoveryStatus;
+import io.kvasir.proto.v1.Restore;
+import io.kvasir.proto.v1.RestoreItemsRequest;
+import io.kvasir.proto.v1.RestoreItemsResponse;
+import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.proto.v1.RestoreTableRequest;
+import io.kvasir.proto.v1.UpdateRecoveryRequest;
+import io.kvasir.routing.Caller;
+import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.ManagedTables;
+import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.TableAdmin;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/// The facade of backups and point-in-time recovery, with one method per call of
+/// `kvasir.v1.Backups`. Methods block until the caller's deadline at most, and throw
+/// `RequestFailedException`.
+public final class Backups implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+    private static final Duration COMPLETION_WAIT = Duration.ofSeconds(2);
+    private static final Duration FIRST_BASE_WAIT = Duration.ofSeconds(5);
+    private static final int DAYS_MAX = 35;
+    private static final Pattern NAME = Pattern.compile("[\\w.-]{3,255}");
+    private static final DateTimeFormatter DEFAULT_NAME =
+            DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /// Limits per router. A writer needs about 20 MB of heap, and a reader 40 MB.
+    private static final int WRITERS_MAX = 3;
+
+    private static final int READERS_MAX = 2;
+
+    private final RoutingCore core;
+    private final DataPlane data;
+    private final ManagedTables managed;
+    private final BackupContext context;
+    private final OnDemandBackups onDemand;
+    private final RestorePoints points;
+    private final RestoreJob restores;
+    private final BackupThreads threads = new BackupThreads();
+    private final Semaphore itemRestores = new Semaphore(1, true);
+
+    /// @param data enforces the callers' policies, for [#restoreItems]
+    /// @throws InvalidArgumentException if an archive's key file is unusable
+    public Backups(RoutingCore core, DataPlane data, Archives archives, Jobs jobs) {
+        SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
+        archives.all().forEach(archive -> stores.put(archive.name(), BackupStore.of(archive)));
+        this.core = core;
+        this.data = data;
+        this.managed = new ManagedTables(core);
+        this.context =
+                new BackupContext(
+                        new ClusterTables(managed),
+                        core.bulk(),
+                        jobs,
+                        stores,
+                        new SecureRandom(),
+                        INTERVAL);
+        this.onDemand = new OnDemandBackups(context);
+        this.points = new RestorePoints(context);
+        this.restores = new RestoreJob(context, managed, points);
+    }
+
+    /// Starts the background work, unless no archive is configured.
+    public void start(JobRunner runner, MeterRegistry registry) {
+        if (context.stores().isEmpty()) {
+            return;
+        }
+        runner.register(BackupJob.KIND, WRITERS_MAX, new BackupJob(context));
+        runner.register(RecoveryJob.KIND, WRITERS_MAX, new RecoveryJob(context));
+        runner.register(RestoreJob.KIND, READERS_MAX, restores);
+        BackupWatcher watcher = new BackupWatcher(context, core::map);
+        BackupAges ages = new BackupAges(context, core::map, registry);
+        threads.repeat("start recovery jobs", Duration.ofMillis(200), watcher::wakeJobs);
+        threads.repeat("check backup jobs", INTERVAL, watcher::repairJobs);
+        threads.repeat("archive the partition map", Duration.ofSeconds(1), watcher::copyMap);
+        threads.repeat(
+                "read the progress of recovery", Duration.ofSeconds(3), ages::refreshContinuous);
+        threads.repeat("list backups", INTERVAL, ages::refreshOnDemand);
+    }
+
+    public RestorePoints points() {
+        return points;
+    }
+
+    public CreateBackupResponse createBackup(CreateBackupRequest request, Caller caller) {
+        List<Backup> started =
+                write(
+                        caller,
+                        () -> {
+                            String name =
+                                    request.getName().isEmpty()
+                                            ? DEFAULT_NAME.format(context.jobs().now())
+                                            : request.getName();
+                            if (!NAME.matcher(name).matches()) {
+                                throw new InvalidArgumentException(
+                                        "the backup name '"
+                                                + name
+                                                + "' must be 3 to 255 letters, digits, '_', '-' and '.'");
+                            }
+                            return onDemand.start(
+                                    tables(request, caller), name, request.getArchive(), caller);
+                        });
+        Predicate<Backup> isRunning = backup -> backup.getState() == Backup.State.CREATING;
+        return CreateBackupResponse.newBuilder()
+                .addAllBackups(
+                        threads.awaitBriefly(
+                                caller,
+                                COMPLETION_WAIT,
+                                started,
+                                all ->
+                                        all.stream()
+                                                .map(backup ->
+                                                        isRunning.test(backup)
+                                                                ? onDemand.describe(backup.getId())
+                                                                : backup)
+                                                .toList(),
+                                all -> all.stream().noneMatch(isRunning)))
+                .build();
+    }
+
+    private List<LiveTable> tables(CreateBackupRequest request, Caller caller) {
+        if (request.getAllTables() == (request.getTablesCount() > 0)) {
+            throw new InvalidArgumentException("a backup needs either tables or all_tables");
+        }
+        if (!request.getAllTables()) {
+            return request.getTablesList().stream()
+                    .distinct()
+                    .map(name -> context.existing(name, caller))
+                    .toList();
+        }
+        List<LiveTable> all = new ArrayList<>();
+        Optional<TableName> after = Optional.empty();
+        do {
+            TableAdmin.TablePage page = DataPlane.await(core.tables().list(after, 100, caller));
+            page.tables()
+                    .forEach(name ->
+                            context.tables()
+                                    .describe(name.value(), caller)
+                                    .filter(table ->
+                                            table.isServing() && !LiveTable.isSystem(table.name()))
+                                    .ifPresent(all::add));
+            after = page.lastEvaluatedTable();
+        } while (after.isPresent());
+        return all;
+    }
+
+    public Backup describeBackup(DescribeBackupRequest request, Caller caller) {
+        return read(caller, () -> onDemand.describe(request.getId()));
+    }
+
+    public ListBackupsResponse listBackups(ListBackupsRequest request, Caller caller) {
+        return read(caller, () -> onDemand.list(request));
+    }
+
+    public Backup deleteBackup(DeleteBackupRequest request, Caller caller) {
+        Backup deleted =
+                write(
+                        caller,
+                        () -> {
+                            Backup backup = onDemand.describe(request.getId());
+                            managed.requireLevel(caller);
+                            if (restores.isReading(backup.getId())) {
+                                throw new RequestFailedException(
+                                        ErrorCode.BACKUP_IN_USE,
+                                        "backup " + backup.getId() + " is being restored");
+                            }
+                            return onDemand.delete(backup, caller);
+                        });
+        threads.awaitBriefly(
+                caller,
+                COMPLETION_WAIT,
+                false,
+                _ -> context.jobs().get(BackupJob.KIND, deleted.getId()).isEmpty(),
+                isGone -> isGone);
+        return deleted;
+    }
+
+    public RecoveryStatus updateRecovery(UpdateRecoveryRequest request, Caller caller) {
+        var table = write(caller, () -> switchRecovery(request, caller));
+        LiveTable live = ClusterTables.live(table);
+        long enabledAtMs =
+                table.managed()
+                        .recovery()
+                        .map(recovery -> recovery.enabledAt().toEpochMilli())
+                        .orElse(0L);
+        return threads.awaitBriefly(
+                caller,
+                FIRST_BASE_WAIT,
+                RecoveryJob.settings(live).build(),
+                _ -> status(live),
+                status ->
+                        !status.getEnabled()
+                                || !status.getError().isEmpty()
+                                || status.getWindowsList().stream()
+                                        .anyMatch(window -> window.getToMs() >= enabledAtMs));
+    }
+
+    private io.kvasir.model.table.Table switchRecovery(
+            UpdateRecoveryRequest request, Caller caller) {
+        if (request.getDays() < 0 || request.getDays() > DAYS_MAX) {
+            throw new InvalidArgumentException(
+                    "the recovery period is "
+                            + request.getDays()
+                            + " days; it must be from 1 to "
+                            + DAYS_MAX);
+        }
+        LiveTable live = context.existing(request.getTable(), caller);
+        var table = ClusterCodec.fromWire(live.definition());
+        if (!request.getEnabled()) {
+            return live.hasRecovery() ? managed.disableRecovery(table, caller) : table;
+        }
+        int unchanged = live.hasRecovery() ? live.days() : DAYS_MAX;
+        return managed.enableRecovery(
+                table,
+                request.getDays() == 0 ? unchanged : request.getDays(),
+                context.archive(
+                        request.getArchive().isEmpty() ? live.archive() : request.getArchive()),
+                caller);
+    }
+
+    /// Does not access the archive, so it also reports on one that is down.
+    public RecoveryStatus describeRecovery(DescribeRecoveryRequest request, Caller caller) {
+        return read(caller, () -> status(context.existing(request.getTable(), caller)));
+    }
+
+    private RecoveryStatus status(LiveTable table) {
+        RecoveryStatus.Builder status = RecoveryJob.settings(table);
+        if (table.hasRecovery()) {
+            context.jobs()
+                    .get(RecoveryJob.KIND, RecoveryJob.id(table))
+                    .ifPresent(job -> {
+                        RecoveryJobState state = RecoveryJob.state(job);
+                        status.addAllWindows(state.getStatus().getWindowsList())
+                                .setDeleted(state.getStatus().getDeleted())
+                                .setError(job.error());
+                        if (state.hasScan()) {
+                            status.setScan(state.getScan().getProgress());
+                        }
+                    });
+        }
+        return status.build();
+    }
+
+    public ListRecoverableTablesResponse listRecoverableTables(
+            ListRecoverableTablesRequest request, Caller caller) {
+        return ListRecoverableTablesResponse.newBuilder()
+                .addAllTables(
+                        read(
+                                caller,
+                                () -> points.recoverable(request.getTable(), request.getArchive())))
+                .build();
+    }
+
+    public Restore restoreTable(RestoreTableRequest request, Caller caller) {
+        return write(caller, () -> restores.start(request, caller));
+    }
+
+    public Restore describeRestore(DescribeRestoreRequest request, Caller caller) {
+        return read(caller, () -> restores.describe(request.getTargetTable()));
+    }
+
+    public RestoreItemsResponse restoreItems(RestoreItemsRequest request, Caller caller) {
+        RestoreSource.Builder source = request.getSource().toBuilder();
+        if (source.getBackupId().isEmpty() && source.getTable().isEmpty()) {
+            source.setTable(request.getTable());
+        }
+        Callable<RestoreItemsResponse> restore =
+                () -> {
+                    var table =
+                            DataPlane.await(
+                                    core.tables()
+                                            .serving(new TableName(request.getTable()), caller));
+                    return new ItemRestore(data, table, caller)
+                            .run(request, points, points.resolve(source.build()));
+                };
+        return threads.call(
+                caller,
+                request.getApply() ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.DEADLINE_EXCEEDED,
+                () -> BackupThreads.limited(itemRestores, caller, restore));
+    }
+
+    private <T> T read(Caller caller, Callable<T> work) {
+        return threads.call(caller, ErrorCode.DEADLINE_EXCEEDED, work);
+    }
+
+    private <T> T write(Caller caller, Callable<T> work) {
+        return threads.call(caller, ErrorCode.OUTCOME_UNKNOWN, work);
+    }
+
+    @Override
+    public void close() {
+        threads.close();
+    }
+}

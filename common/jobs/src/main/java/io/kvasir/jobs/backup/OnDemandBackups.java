@@ -1,0 +1,231 @@
+package io.kvasir.jobs.backup;
+
+import io.grpc.Deadline;
+import io.kvasir.archive.format.BackupCatalog;
+import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.format.Versions;
+import io.kvasir.jobs.Job;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.BackupJobState;
+import io.kvasir.proto.internal.v1.ScanState;
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.ListBackupsRequest;
+import io.kvasir.proto.v1.ListBackupsResponse;
+import io.kvasir.routing.Caller;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The on-demand backups of all archives. A backup has a job while it is being created or deleted,
+/// or has failed; otherwise only its archive knows it.
+public final class OnDemandBackups {
+    private static final Logger LOG = LoggerFactory.getLogger(OnDemandBackups.class);
+    private static final int PAGE_MAX = 100;
+    private static final int RELEASE_SECONDS = 1;
+
+    private final BackupContext context;
+
+    public OnDemandBackups(BackupContext context) {
+        this.context = context;
+    }
+
+    /// Fixes one version for all tables, and starts a job for each.
+    public List<Backup> start(List<LiveTable> tables, String name, String archive, Caller caller) {
+        Backup template =
+                Backup.newBuilder()
+                        .setName(name)
+                        .setArchive(context.archive(archive))
+                        .setState(Backup.State.CREATING)
+                        .build();
+        List<Backup> backups =
+                tables.stream()
+                        .map(table ->
+                                template.toBuilder()
+                                        .setId(
+                                                BackupCatalog.newId(
+                                                        context.nowMs(), context.random()))
+                                        .setTable(table.definition())
+                                        .build())
+                        .toList();
+        long version = fixVersion(backups, caller);
+        List<Backup> started =
+                backups.stream()
+                        .map(backup ->
+                                backup.toBuilder().setTimeMs(Versions.millis(version)).build())
+                        .toList();
+        ScanState scan =
+                ScanState.newBuilder().setFrom(version).setStartedAtMs(context.nowMs()).build();
+        try {
+            started.forEach(backup ->
+                    context.jobs()
+                            .create(
+                                    BackupJob.KIND,
+                                    backup.getId(),
+                                    BackupJobState.newBuilder()
+                                            .setBackup(backup)
+                                            .setScan(scan)
+                                            .setUndoTo(version)
+                                            .build()));
+        } catch (RequestFailedException e) {
+            throw new RequestFailedException(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "backup " + name + " may have started; list the backups: " + e.getMessage());
+        }
+        return started;
+    }
+
+    private long fixVersion(List<Backup> backups, Caller caller) {
+        try {
+            List<TableCapture> captures =
+                    backups.stream()
+                            .map(backup ->
+                                    new TableCapture(
+                                            context,
+                                            context.tables()
+                                                    .hold(
+                                                            backup.getTable(),
+                                                            backup.getId(),
+                                                            caller),
+                                            caller::deadline))
+                            .toList();
+            long version = captures.stream().mapToLong(TableCapture::present).max().orElse(0);
+            captures.forEach(capture -> capture.cut(version));
+            return version;
+        } catch (RequestFailedException e) {
+            releaseHolds(backups, caller);
+            throw e;
+        }
+    }
+
+    /// Failures are harmless, because `BackupWatcher` releases abandoned holds.
+    private void releaseHolds(List<Backup> backups, Caller caller) {
+        Caller cleanUp = caller.withDeadline(Deadline.after(RELEASE_SECONDS, TimeUnit.SECONDS));
+        try {
+            backups.forEach(backup ->
+                    context.tables().releaseHold(backup.getTable(), backup.getId(), cleanUp));
+        } catch (RequestFailedException e) {
+            LOG.debug("A backup's hold is released later: {}", e.getMessage());
+        }
+    }
+
+    public Backup describe(String id) {
+        if (!BackupCatalog.isId(id)) {
+            throw notFound(id);
+        }
+        return context.jobs()
+                .get(BackupJob.KIND, id)
+                .map(OnDemandBackups::ofJob)
+                .or(() -> stored(id))
+                .filter(backup -> backup.getState() != Backup.State.DELETED)
+                .orElseThrow(() -> notFound(id));
+    }
+
+    private static RequestFailedException notFound(String id) {
+        return new RequestFailedException(ErrorCode.BACKUP_NOT_FOUND, "Backup not found: " + id);
+    }
+
+    private static Backup ofJob(Job job) {
+        Backup backup = BackupJob.state(job).getBackup();
+        return backup.getError().isEmpty()
+                ? backup.toBuilder().setError(job.error()).build()
+                : backup;
+    }
+
+    /// An unreachable archive matters only if no other has the backup.
+    private Optional<Backup> stored(String id) {
+        UncheckedIOException unreachable = null;
+        for (String archive : context.archives("")) {
+            try {
+                Optional<Backup> found = stored(archive, id);
+                if (found.isPresent()) {
+                    return found;
+                }
+            } catch (UncheckedIOException e) {
+                unreachable = e;
+            }
+        }
+        if (unreachable != null) {
+            throw unreachable;
+        }
+        return Optional.empty();
+    }
+
+    Optional<Backup> stored(String archive, String id) {
+        try {
+            return context.catalog(archive)
+                    .describe(id)
+                    .map(backup -> backup.toBuilder().setArchive(archive).build());
+        } catch (CorruptArchiveException e) {
+            return Optional.of(
+                    Backup.newBuilder()
+                            .setId(id)
+                            .setArchive(archive)
+                            .setTimeMs(BackupCatalog.createdAtMs(id))
+                            .setState(Backup.State.FAILED)
+                            .setError(String.valueOf(e.getMessage()))
+                            .build());
+        }
+    }
+
+    ListBackupsResponse list(ListBackupsRequest request) {
+        if (request.getLimit() < 0 || request.getLimit() > PAGE_MAX) {
+            throw new InvalidArgumentException(
+                    "limit is "
+                            + Integer.toUnsignedString(request.getLimit())
+                            + "; it must be from 1 to "
+                            + PAGE_MAX);
+        }
+        int limit = request.getLimit() == 0 ? PAGE_MAX : request.getLimit();
+        // Jobs first: a backup that completes meanwhile is then in the archive's listing.
+        TreeMap<String, Supplier<Optional<Backup>>> all = new TreeMap<>();
+        context.jobs()
+                .list(BackupJob.KIND, "")
+                .forEach(job -> all.put(job.id(), () -> Optional.of(ofJob(job))));
+        for (String archive : context.archives(request.getArchive())) {
+            context.catalog(archive)
+                    .ids()
+                    .forEach(id -> all.putIfAbsent(id, () -> stored(archive, id)));
+        }
+        List<Backup> found =
+                all.tailMap(request.getExclusiveStartId(), false).values().stream()
+                        .flatMap(backup -> backup.get().stream())
+                        .filter(backup -> matches(backup, request))
+                        .limit(limit + 1L)
+                        .toList();
+        return ListBackupsResponse.newBuilder()
+                .addAllBackups(found.subList(0, Math.min(limit, found.size())))
+                .setLastEvaluatedId(found.size() > limit ? found.get(limit - 1).getId() : "")
+                .build();
+    }
+
+    private static boolean matches(Backup backup, ListBackupsRequest filter) {
+        return backup.getState() != Backup.State.DELETED
+                && (filter.getTable().isEmpty()
+                        || filter.getTable().equals(backup.getTable().getName()))
+                && (filter.getName().isEmpty() || filter.getName().equals(backup.getName()))
+                && (filter.getArchive().isEmpty()
+                        || filter.getArchive().equals(backup.getArchive()))
+                && backup.getTimeMs() >= filter.getFromMs()
+                && (filter.getToMs() == 0 || backup.getTimeMs() < filter.getToMs());
+    }
+
+    Backup delete(Backup backup, Caller caller) {
+        BackupJobState deleted =
+                BackupJobState.newBuilder()
+                        .setBackup(backup.toBuilder().setState(Backup.State.DELETED))
+                        .build();
+        if (context.jobs().update(BackupJob.KIND, backup.getId(), _ -> deleted).isPresent()) {
+            releaseHolds(List.of(backup), caller);
+        } else {
+            context.jobs().create(BackupJob.KIND, backup.getId(), deleted);
+        }
+        return deleted.getBackup();
+    }
+}

@@ -1,0 +1,242 @@
+package io.kvasir.jobs.backup;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.archive.format.BackupCatalog;
+import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.format.Cursor;
+import io.kvasir.archive.format.KeySelection;
+import io.kvasir.archive.format.Versions;
+import io.kvasir.jobs.Job;
+import io.kvasir.jobs.JobHandler;
+import io.kvasir.jobs.JobResult;
+import io.kvasir.jobs.Lease;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.ManagedCodec;
+import io.kvasir.proto.internal.v1.ArchiveRecord;
+import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.proto.internal.v1.RestoreJobState;
+import io.kvasir.proto.internal.v1.RestorePoint;
+import io.kvasir.proto.v1.CopyProgress;
+import io.kvasir.proto.v1.Restore;
+import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.proto.v1.RestoreTableRequest;
+import io.kvasir.routing.Caller;
+import io.kvasir.routing.ManagedTables;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/// The job that fills a new table. It writes each key once, with its final value, so repeating a
+/// batch is harmless. Nodes reject the writes of a stale worker once the fill has ended.
+record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints points)
+        implements JobHandler {
+    static final String KIND = "restore";
+
+    private static final int BATCH_BYTES = 4 << 20;
+    private static final int BATCH_ITEMS = 10_000;
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration CREATION_POLL = Duration.ofSeconds(2);
+    private static final Duration CREATION_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration RESULT_LIFE = Duration.ofDays(7);
+
+    private static RestoreJobState state(Job job) {
+        return job.state(RestoreJobState.parser());
+    }
+
+    /// The job is stored before its table is created, so that no crash leaves a table without one.
+    Restore start(RestoreTableRequest request, Caller caller) {
+        String target = request.getTargetTable();
+        if (context.tables()
+                .describe(target, caller)
+                .filter(table -> !table.isDeleting())
+                .isPresent()) {
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_ALREADY_EXISTS, "Table already exists: " + target);
+        }
+        if (LiveTable.isSystem(target)) {
+            throw new InvalidArgumentException("the table name " + target + " is reserved");
+        }
+        RestorePoint point = points.resolve(request.getSource());
+        RestoreSource source =
+                request.getSource().toBuilder()
+                        .setTable(point.getTable().getName())
+                        .setTableId(point.getTable().getId())
+                        .setTimeMs(Versions.millis(point.getVersion()))
+                        .build();
+        Restore.Builder restore =
+                Restore.newBuilder().setState(Restore.State.RUNNING).setSource(source);
+        String fill = BackupCatalog.newId(context.nowMs(), context.random());
+        String id = target + "/" + fill;
+        context.jobs()
+                .create(
+                        KIND,
+                        id,
+                        RestoreJobState.newBuilder()
+                                .setRestore(restore)
+                                .setPoint(point)
+                                .setStartedAtMs(context.nowMs())
+                                .build());
+        var marks = io.kvasir.proto.v1.ManagedState.newBuilder().setFill(fill);
+        marks.getRestoreSummaryBuilder()
+                .setSourceTable(source.getTable())
+                .setSourceTableId(source.getTableId())
+                .setBackupId(source.getBackupId())
+                .setTimeMs(source.getTimeMs());
+        try {
+            restore.setTable(
+                    ClusterCodec.toWire(
+                            managed.create(
+                                    RestoredDefinition.of(point.getTable(), request),
+                                    ManagedCodec.fromWire(marks.build()),
+                                    caller)));
+        } catch (RequestFailedException e) {
+            if (e.code().effect() == ErrorCode.Effect.NONE) {
+                context.jobs().delete(KIND, id);
+            }
+            throw e;
+        }
+        try {
+            context.jobs()
+                    .update(
+                            KIND,
+                            id,
+                            job ->
+                                    state(job).toBuilder()
+                                            .setRestore(
+                                                    state(job).getRestore().toBuilder()
+                                                            .setTable(restore.getTable()))
+                                            .build());
+        } catch (RequestFailedException _) {
+            // The job finds the table by itself.
+        }
+        return restore.build();
+    }
+
+    Restore describe(String target) {
+        List<Job> jobs = context.jobs().list(KIND, new TableName(target) + "/").reversed();
+        // The newest job may belong to a duplicate request, which is about to be rejected.
+        Job job =
+                jobs.stream()
+                        .filter(each -> state(each).getRestore().hasTable())
+                        .findFirst()
+                        .or(() -> jobs.stream().findFirst())
+                        .orElseThrow(() ->
+                                new RequestFailedException(
+                                        ErrorCode.TABLE_NOT_FOUND,
+                                        "no restore into table "
+                                                + target
+                                                + " has run in the last "
+                                                + RESULT_LIFE.toDays()
+                                                + " days"));
+        Restore restore = state(job).getRestore();
+        return restore.getState() == Restore.State.RUNNING
+                ? restore.toBuilder().setError(job.error()).build()
+                : restore;
+    }
+
+    boolean isReading(String backupId) {
+        return context.jobs().list(KIND, "").stream()
+                .map(RestoreJob::state)
+                .anyMatch(state ->
+                        state.getRestore().getState() == Restore.State.RUNNING
+                                && !state.getFilled()
+                                && state.getPoint().getBackupId().equals(backupId));
+    }
+
+    @Override
+    public JobResult run(Lease lease) {
+        RestoreJobState.Builder state = state(lease.job()).toBuilder();
+        Restore.Builder restore = state.getRestoreBuilder();
+        if (restore.getState() != Restore.State.RUNNING) {
+            long leftMs = state.getEndedAtMs() + RESULT_LIFE.toMillis() - context.nowMs();
+            return leftMs > 0 ? JobResult.again(Duration.ofMillis(leftMs)) : JobResult.DELETED;
+        }
+        String[] targetAndFill = lease.job().id().split("/", 2);
+        Optional<LiveTable> table =
+                context.tables()
+                        .describe(targetAndFill[0], lease.caller())
+                        .filter(found ->
+                                !found.isDeleting()
+                                        && (found.fill().equals(targetAndFill[1])
+                                                || found.id().equals(restore.getTable().getId())));
+        if (!restore.hasTable()) {
+            if (table.isEmpty()) {
+                return context.nowMs() - state.getStartedAtMs() > CREATION_TIMEOUT.toMillis()
+                        ? JobResult.DELETED
+                        : JobResult.again(CREATION_POLL);
+            }
+            restore.setTable(table.get().definition());
+        }
+        if (!state.getFilled() && restore.getError().isEmpty()) {
+            try {
+                table.ifPresentOrElse(
+                        found -> fill(found, state, lease),
+                        () -> restore.setError("the table was deleted during the restore"));
+            } catch (CorruptArchiveException e) {
+                restore.setError(String.valueOf(e.getMessage()));
+            }
+            lease.checkpoint(state.build());
+        }
+        if (table.isPresent() && !finish(table.get(), restore.getError(), lease)) {
+            return JobResult.again(POLL);
+        }
+        restore.setState(state.getFilled() ? Restore.State.COMPLETED : Restore.State.FAILED);
+        lease.checkpoint(state.setEndedAtMs(context.nowMs()).clearPoint().build());
+        return JobResult.again(RESULT_LIFE);
+    }
+
+    /// Activates the table, or deletes it after an error. Returns whether that is complete.
+    private boolean finish(LiveTable table, String error, Lease lease) {
+        var target = ClusterCodec.fromWire(table.definition());
+        if (error.isEmpty()) {
+            return ClusterTables.live(
+                            table.fill().isEmpty()
+                                    ? target
+                                    : managed.finishFill(target, lease.caller()))
+                    .isServing();
+        }
+        LoggerFactory.getLogger(RestoreJob.class)
+                .warn("The restore into table {} failed: {}", table.name(), error);
+        managed.delete(target, lease.caller());
+        return true;
+    }
+
+    private void fill(LiveTable table, RestoreJobState.Builder state, Lease lease) {
+        ByteString keyspace = ItemCodec.toWire(table.range().start());
+        CopyProgress.Builder progress = state.getRestore().getProgress().toBuilder();
+        try (Cursor<ArchiveRecord> items = points.items(state.getPoint(), state.getAfter())) {
+            while (items.hasNext()) {
+                List<ItemRecord> batch = new ArrayList<>();
+                long bytesMax = progress.getBytes() + BATCH_BYTES;
+                while (items.hasNext()
+                        && batch.size() < BATCH_ITEMS
+                        && progress.getBytes() < bytesMax) {
+                    ArchiveRecord item = items.next();
+                    batch.add(
+                            ItemRecord.newBuilder()
+                                    .setKey(keyspace.concat(item.getKey()))
+                                    .setItem(item.getItem())
+                                    .build());
+                    CopyEstimates.count(progress, item);
+                    state.setAfter(item.getKey());
+                }
+                context.storage().fill(batch, lease.caller().deadline());
+                state.getRestoreBuilder()
+                        .setProgress(
+                                CopyEstimates.at(
+                                        progress,
+                                        KeySelection.fraction(state.getAfter()),
+                                        context.nowMs() - state.getStartedAtMs()));
+                lease.checkpoint(state.build(), progress.getBytes(), 0);
+            }
+        }
+        state.setFilled(true).getRestoreBuilder().setProgress(CopyEstimates.at(progress, 1, 0));
+    }
+}

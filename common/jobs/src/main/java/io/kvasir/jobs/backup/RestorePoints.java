@@ -1,0 +1,368 @@
+package io.kvasir.jobs.backup;
+
+import com.google.common.collect.Iterators;
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.format.Cursor;
+import io.kvasir.archive.format.ItemChange;
+import io.kvasir.archive.format.KeySelection;
+import io.kvasir.archive.format.TableArchive;
+import io.kvasir.archive.format.Timeline;
+import io.kvasir.archive.format.Versions;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.ArchiveRecord;
+import io.kvasir.proto.internal.v1.RestorePoint;
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.RecoveryStatus;
+import io.kvasir.proto.v1.RecoveryWindow;
+import io.kvasir.proto.v1.RestoreSource;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The earlier states of tables that the archives hold, for restores and exports.
+///
+/// Methods block. `UncheckedIOException` is worth a retry, and `CorruptArchiveException` is not.
+public final class RestorePoints {
+    private static final Logger LOG = LoggerFactory.getLogger(RestorePoints.class);
+    private static final Duration PIN_LIFE = Duration.ofDays(1);
+    private static final Duration PIN_RENEWAL = Duration.ofMinutes(20);
+    private static final int CUT_SECONDS = 3;
+    private static final int CALL_SECONDS = 15;
+    private static final int FACTS_MAX = 10;
+
+    /// The tolerance for a caller whose clock is ahead.
+    private static final long FUTURE_MS_MAX = 1000;
+
+    private final BackupContext context;
+
+    public RestorePoints(BackupContext context) {
+        this.context = context;
+    }
+
+    /// Finds the archive, table and version that a source names.
+    public RestorePoint resolve(RestoreSource source) {
+        if (source.getBackupId().isEmpty() == source.getTable().isEmpty()
+                || (source.hasTimeMs() && source.getTable().isEmpty())) {
+            throw new InvalidArgumentException(
+                    "a restore needs either backup_id, or table with an optional time_ms");
+        }
+        if (!source.getBackupId().isEmpty()) {
+            return ofBackup(new OnDemandBackups(context).describe(source.getBackupId()));
+        }
+        Optional<LiveTable> live =
+                context.tables()
+                        .find(source.getTable())
+                        .filter(table -> selects(source, table.id()));
+        RestorePoint point =
+                live.filter(LiveTable::hasRecovery)
+                        .flatMap(table -> ofLive(table, source))
+                        .orElseGet(() -> ofArchives(source, live));
+        pin(point);
+        return point;
+    }
+
+    private static boolean selects(RestoreSource source, String tableId) {
+        return source.getTableId().isEmpty() || source.getTableId().equals(tableId);
+    }
+
+    private static RestorePoint ofBackup(Backup backup) {
+        if (backup.getState() != Backup.State.AVAILABLE) {
+            throw backup.getState() == Backup.State.CREATING
+                    ? new RequestFailedException(
+                            ErrorCode.BACKUP_IN_USE,
+                            "backup " + backup.getId() + " is still being created")
+                    : new RequestFailedException(
+                            ErrorCode.PRECONDITION_FAILED,
+                            "backup "
+                                    + backup.getId()
+                                    + " cannot be restored: "
+                                    + backup.getError());
+        }
+        return RestorePoint.newBuilder()
+                .setArchive(backup.getArchive())
+                .setBackupId(backup.getId())
+                .setTable(backup.getTable())
+                .setVersion(Versions.endOf(backup.getTimeMs()))
+                .build();
+    }
+
+    private Optional<RestorePoint> ofLive(LiveTable table, RestoreSource source) {
+        Timeline timeline = context.tableArchive(table.archive(), table.id()).timeline();
+        boolean isRecent =
+                !source.hasTimeMs()
+                        || (source.getTimeMs() > Versions.millis(timeline.end())
+                                && source.getTimeMs() <= context.nowMs() + FUTURE_MS_MAX);
+        if (isRecent && timeline.baseFor(timeline.end()).isPresent()) {
+            try {
+                Deadline deadline = Deadline.after(CUT_SECONDS, TimeUnit.SECONDS);
+                long wanted = Versions.endOf(source.getTimeMs());
+                TableCapture.Moment now =
+                        new TableCapture(context, table, () -> deadline).closePresent(wanted);
+                if (now.since() <= timeline.end()) {
+                    return Optional.of(
+                            RestorePoint.newBuilder()
+                                    .setArchive(table.archive())
+                                    .setTable(table.definition())
+                                    .setVersion(source.hasTimeMs() ? wanted : now.version())
+                                    .build());
+                }
+            } catch (RequestFailedException e) {
+                LOG.info(
+                        "Table {} is restorable only as far as it is archived: {}",
+                        table.name(),
+                        e.getMessage());
+            }
+        }
+        return status(table.archive(), context.tableArchive(table.archive(), table.id()))
+                .flatMap(status -> within(status, source));
+    }
+
+    private RestorePoint ofArchives(RestoreSource source, Optional<LiveTable> live) {
+        // The latest state of a name that is in use is never that of an earlier table.
+        boolean needsLive = !source.hasTimeMs() && live.filter(LiveTable::isServing).isPresent();
+        List<RecoveryStatus> candidates =
+                recoverable(source.getTable(), "").stream()
+                        .filter(status ->
+                                selects(source, status.getTableId())
+                                        && (!needsLive || status.getEnabled()))
+                        .toList();
+        return candidates.reversed().stream()
+                .flatMap(status -> within(status, source).stream())
+                .findFirst()
+                .orElseThrow(() -> unrestorable(source, live, candidates));
+    }
+
+    private Optional<RestorePoint> within(RecoveryStatus status, RestoreSource source) {
+        for (RecoveryWindow window : status.getWindowsList().reversed()) {
+            long timeMs = source.hasTimeMs() ? source.getTimeMs() : window.getToMs();
+            if (timeMs >= window.getFromMs() && timeMs <= window.getToMs()) {
+                long version = Versions.endOf(timeMs);
+                return Optional.of(
+                        RestorePoint.newBuilder()
+                                .setArchive(status.getArchive())
+                                .setVersion(version)
+                                .setTable(
+                                        context.tableArchive(
+                                                        status.getArchive(), status.getTableId())
+                                                .definition(version))
+                                .build());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private RequestFailedException unrestorable(
+            RestoreSource source, Optional<LiveTable> live, List<RecoveryStatus> candidates) {
+        String table = source.getTable();
+        if (live.isEmpty() && candidates.isEmpty()) {
+            return new RequestFailedException(
+                    ErrorCode.TABLE_NOT_FOUND, "Table not found: " + table);
+        }
+        if (live.isPresent() && !live.get().hasRecovery()) {
+            return new RequestFailedException(
+                    ErrorCode.RECOVERY_UNAVAILABLE,
+                    "Point in time recovery is not enabled for table '" + table + "'");
+        }
+        List<String> facts = new ArrayList<>();
+        for (RecoveryStatus status : candidates) {
+            status.getWindowsList()
+                    .forEach(window ->
+                            facts.add(
+                                    "it is restorable from "
+                                            + Instant.ofEpochMilli(window.getFromMs())
+                                            + " to "
+                                            + Instant.ofEpochMilli(window.getToMs())));
+            TableArchive archive = context.tableArchive(status.getArchive(), status.getTableId());
+            archive.withTimeline(archive::lostManifests)
+                    .forEach(name -> facts.add("archive object " + name + " is missing"));
+        }
+        return new RequestFailedException(
+                ErrorCode.INVALID_RESTORE_TIME,
+                "table %s cannot be restored%s: %s"
+                        .formatted(
+                                table,
+                                source.hasTimeMs()
+                                        ? " to " + Instant.ofEpochMilli(source.getTimeMs())
+                                        : "",
+                                facts.isEmpty()
+                                        ? "its first scan is not complete"
+                                        : String.join(
+                                                "; ",
+                                                facts.reversed().stream()
+                                                        .limit(FACTS_MAX)
+                                                        .toList())));
+    }
+
+    /// Lists archived tables by name, and those of one name by their latest restorable time.
+    ///
+    /// @param table empty for all tables
+    /// @param archiveName empty for all archives
+    public List<RecoveryStatus> recoverable(String table, String archiveName) {
+        List<RecoveryStatus> found = new ArrayList<>();
+        for (String name : context.archives(archiveName)) {
+            for (TableArchive archive : TableArchive.all(context.store(name), table)) {
+                try {
+                    status(name, archive).ifPresent(found::add);
+                } catch (CorruptArchiveException e) {
+                    if (!table.isEmpty()) {
+                        throw e;
+                    }
+                    found.add(
+                            RecoveryStatus.newBuilder()
+                                    .setTableId(archive.id())
+                                    .setArchive(name)
+                                    .setError(String.valueOf(e.getMessage()))
+                                    .build());
+                }
+            }
+        }
+        found.sort(
+                Comparator.comparing(RecoveryStatus::getTable)
+                        .thenComparingLong(status ->
+                                status.getWindowsCount() == 0
+                                        ? 0
+                                        : status.getWindowsList().getLast().getToMs()));
+        return found;
+    }
+
+    /// The period counts back from the last archived change, so a lost cluster's tables stay
+    /// restorable.
+    private Optional<RecoveryStatus> status(String name, TableArchive archive) {
+        return archive.withTimeline(timeline ->
+                archive.newestManifest(timeline)
+                        .map(newest -> {
+                            String table = newest.getTable().getName();
+                            Optional<LiveTable> live = context.archiving(table, archive.id(), name);
+                            int days = live.map(LiveTable::days).orElse(newest.getDays());
+                            return RecoveryStatus.newBuilder()
+                                    .setTable(table)
+                                    .setTableId(archive.id())
+                                    .setArchive(name)
+                                    .setEnabled(live.isPresent())
+                                    .setDays(days)
+                                    .setDeleted(newest.getDeleted())
+                                    .addAllWindows(
+                                            RecoveryJob.windows(
+                                                    timeline,
+                                                    days,
+                                                    Versions.millis(timeline.restorableEnd())))
+                                    .build();
+                        }));
+    }
+
+    /// Returns the items after a key, in key order.
+    public Cursor<ArchiveRecord> items(RestorePoint point, ByteString afterKey) {
+        return items(point, KeySelection.startingAfter(afterKey));
+    }
+
+    Cursor<ArchiveRecord> items(RestorePoint point, KeySelection keys) {
+        if (!point.getBackupId().isEmpty()) {
+            return context.catalog(point.getArchive()).items(point.getBackupId(), keys);
+        }
+        return pinned(point, () -> archive(point).items(archived(point), keys));
+    }
+
+    /// Rejects two points between which the changes of one table are not completely archived.
+    public void checkContinuous(RestorePoint from, RestorePoint to) {
+        Timeline timeline = archive(to).timeline();
+        if (!from.getTable().getId().equals(to.getTable().getId())
+                || !from.getArchive().equals(to.getArchive())
+                || timeline.reach(from.getVersion()) < Math.min(timeline.end(), to.getVersion())) {
+            throw new RequestFailedException(
+                    ErrorCode.INVALID_RESTORE_TIME,
+                    "recovery of table %s has a gap between %s and %s"
+                            .formatted(
+                                    to.getTable().getName(),
+                                    Versions.instant(from.getVersion()),
+                                    Versions.instant(to.getVersion())));
+        }
+    }
+
+    /// Returns the net changes after `from` and up to `to`, in key order.
+    public Cursor<ItemChange> changes(RestorePoint from, RestorePoint to, ByteString afterKey) {
+        return pinned(
+                from,
+                () -> {
+                    long until = archived(to);
+                    return archive(to)
+                            .changes(
+                                    Math.min(from.getVersion(), until),
+                                    until,
+                                    KeySelection.startingAfter(afterKey));
+                });
+    }
+
+    /// Archives the log up to a point if necessary, and returns an archived version with its state.
+    private long archived(RestorePoint point) {
+        TableArchive archive = archive(point);
+        Timeline timeline = archive.timeline();
+        if (timeline.end() < point.getVersion()) {
+            if (timeline.end() > 0
+                    && archive.withTimeline(newer ->
+                            archive.manifest(newer.lastSegment().orElseThrow()).getDeleted())) {
+                return Math.min(point.getVersion(), archive.timeline().end());
+            }
+            context.archiving(point.getTable().getName(), archive.id(), point.getArchive())
+                    .ifPresent(table ->
+                            new LogArchiver(
+                                            context,
+                                            new TableCapture(
+                                                    context,
+                                                    table,
+                                                    () ->
+                                                            Deadline.after(
+                                                                    CALL_SECONDS,
+                                                                    TimeUnit.SECONDS)),
+                                            archive)
+                                    .extend(timeline, point.getVersion()));
+        }
+        return point.getVersion();
+    }
+
+    private <T> Cursor<T> pinned(RestorePoint point, Supplier<Cursor<T>> opener) {
+        pin(point);
+        AtomicLong pinnedAtMs = new AtomicLong(context.nowMs());
+        Cursor<T> cursor = opener.get();
+        return Cursor.of(
+                Iterators.transform(
+                        cursor,
+                        element -> {
+                            if (context.nowMs() - pinnedAtMs.get() > PIN_RENEWAL.toMillis()) {
+                                pin(point);
+                                pinnedAtMs.set(context.nowMs());
+                            }
+                            return element;
+                        }),
+                cursor::close);
+    }
+
+    /// A full or read-only archive must still serve restores. Without a pin a restore can fail, but
+    /// never yields wrong data.
+    private void pin(RestorePoint point) {
+        try {
+            archive(point).pin(point.getVersion(), context.nowMs() + PIN_LIFE.toMillis());
+        } catch (UncheckedIOException e) {
+            LOG.info(
+                    "Reading table {} without a pin: {}",
+                    point.getTable().getName(),
+                    e.getMessage());
+        }
+    }
+
+    private TableArchive archive(RestorePoint point) {
+        return context.tableArchive(point.getArchive(), point.getTable().getId());
+    }
+}

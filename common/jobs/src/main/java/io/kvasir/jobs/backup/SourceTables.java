@@ -1,0 +1,22 @@
+package io.kvasir.jobs.backup;
+
+import io.kvasir.proto.v1.Table;
+import io.kvasir.routing.Caller;
+import java.util.Optional;
+
+/// The control plane calls of the jobs that write archives. They block, and are safe to repeat.
+public interface SourceTables {
+    /// Like [#describe], but falls back to the cached map while the control plane is down.
+    Optional<LiveTable> find(String name);
+
+    /// Asks the control plane for a table in any state.
+    Optional<LiveTable> describe(String name, Caller caller);
+
+    /// Makes the table log old images, and keeps it from being deleted.
+    LiveTable hold(Table table, String backupId, Caller caller);
+
+    void releaseHold(Table table, String backupId, Caller caller);
+
+    /// Lets the deletion of a table with recovery proceed.
+    void releaseDeleted(Table table, Caller caller);
+}
