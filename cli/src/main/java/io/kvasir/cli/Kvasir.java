@@ -1,5 +1,7 @@
 package io.kvasir.cli;
 
+import io.kvasir.cli.backup.BackupCommand;
+import io.kvasir.cli.backup.RestoreCommand;
 import io.kvasir.cli.certificate.CertificatesCommand;
 import io.kvasir.cli.cluster.ClusterCommand;
 import io.kvasir.cli.cluster.OperationsCommand;
@@ -66,6 +68,8 @@ public final class Kvasir {
         COMMANDS.put("item", ItemCommand.class);
         COMMANDS.put("sql", SqlCommand.class);
         COMMANDS.put("stream", StreamCommand.class);
+        COMMANDS.put("backup", BackupCommand.class);
+        COMMANDS.put("restore", RestoreCommand.class);
         COMMANDS.put("user", UserCommand.class);
         COMMANDS.put("context", ContextCommand.class);
         COMMANDS.put("certificates", CertificatesCommand.class);

@@ -2,6 +2,7 @@ package io.kvasir.cli.table;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.cli.backup.RecoveryCommand;
 import io.kvasir.cli.option.Confirmation;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
@@ -36,8 +37,10 @@ import picocli.CommandLine.Parameters;
         name = "table",
         description =
                 "Manage tables: create, describe, list, count, update, ttl, stream,"
-                        + " autoscale, hot-keys, truncate, delete.",
+                        + " recovery, replica, autoscale, hot-keys, truncate, delete.",
         subcommands = {
+            RecoveryCommand.class,
+            ReplicaCommand.class,
             AutoscaleCommand.class,
             HotKeysCommand.class,
             CountCommand.class,
@@ -112,14 +115,15 @@ public final class TableCommand {
 
     @Command(
             name = "describe",
-            description = "Show a table's key, state, indexes, streams, settings and tags.",
+            description =
+                    "Show a table's key, state, indexes, streams, settings, tags, recovery and replicas.",
             mixinStandardHelpOptions = true)
     int describe(
             @Mixin Connection connection,
             @Mixin Output output,
             @Parameters(paramLabel = "TABLE") String table) {
         try (KvasirClient client = connection.open()) {
-            print(output, client.describeTable(table), client.describeExpiry(table), true);
+            printInFull(output, client, client.describeTable(table));
         }
         return 0;
     }
@@ -151,7 +155,7 @@ public final class TableCommand {
         try (KvasirClient client = connection.open()) {
             Expiry expiry =
                     client.updateExpiry(table, Optional.ofNullable(attribute), returnsExpired);
-            print(output, client.describeTable(table), expiry, false);
+            print(output, client.describeTable(table), expiry, TableStatus.NONE, false);
         }
         return 0;
     }
@@ -221,7 +225,7 @@ public final class TableCommand {
                     "nothing to change: pass a setting, such as --deletion-protection true");
         }
         try (KvasirClient client = connection.open()) {
-            print(output, client.updateTable(table, change), client.describeExpiry(table), true);
+            printInFull(output, client, client.updateTable(table, change));
         }
         return 0;
     }
@@ -266,15 +270,29 @@ public final class TableCommand {
         return 0;
     }
 
+    private void printInFull(Output output, KvasirClient client, TableDescription table) {
+        print(
+                output,
+                table,
+                client.describeExpiry(table.name()),
+                TableStatus.of(client, table, screen),
+                true);
+    }
+
     private void print(Output output, TableDescription table) {
-        print(output, table, NO_EXPIRY, false);
+        print(output, table, NO_EXPIRY, TableStatus.NONE, false);
     }
 
     /// @param withSettings whether the text lists all settings; JSON always does
-    private void print(Output output, TableDescription table, Expiry expiry, boolean withSettings) {
+    private void print(
+            Output output,
+            TableDescription table,
+            Expiry expiry,
+            TableStatus status,
+            boolean withSettings) {
         table.warnings().forEach(screen::warn);
         if (output.isJson()) {
-            screen.out().println(JsonItems.written(json -> write(json, table, expiry)));
+            screen.out().println(JsonItems.written(json -> write(json, table, expiry, status)));
             return;
         }
         TextTable rows = new TextTable(List.of("table", table.name()));
@@ -311,12 +329,14 @@ public final class TableCommand {
         if (withSettings) {
             SettingsOutput.addRows(rows, table);
         }
+        status.addRows(rows);
         rows.row(List.of("created", table.createdAt().toString()));
         rows.row(List.of("id", table.id()));
         screen.out().print(rows.rendered(screen.columns()));
     }
 
-    private static void write(JsonGenerator json, TableDescription table, Expiry expiry)
+    private static void write(
+            JsonGenerator json, TableDescription table, Expiry expiry, TableStatus status)
             throws IOException {
         json.writeStartObject();
         json.writeStringField("table", table.name());
@@ -349,6 +369,7 @@ public final class TableCommand {
         json.writeStringField("createdAt", table.createdAt().toString());
         json.writeStringField("id", table.id());
         SettingsOutput.write(json, table.settings());
+        status.write(json);
         if (!table.warnings().isEmpty()) {
             json.writeFieldName("warnings");
             json.writeArray(table.warnings().toArray(String[]::new), 0, table.warnings().size());

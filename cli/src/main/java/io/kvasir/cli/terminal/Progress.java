@@ -43,7 +43,8 @@ public record Progress(long items, long bytes, long bytesTotal, Duration elapsed
                 : Duration.ofNanos((long) (elapsed.toNanos() * (1 - part) / part));
     }
 
-    private static String clock(Duration time) {
+    /// Such as `0:04` or `1:02:03`.
+    public static String clock(Duration time) {
         return time.toHours() > 0
                 ? String.format(
                         Locale.ROOT,

@@ -31,6 +31,12 @@ public final class ProgressDisplay {
     /// @param progress called from another thread
     public static <T> T during(Screen screen, Supplier<Progress> progress, Work<T> work)
             throws IOException, InterruptedException {
+        return showing(screen, () -> progress.get().rendered(), work);
+    }
+
+    /// As [#during], with any line of text.
+    public static <T> T showing(Screen screen, Supplier<String> progress, Work<T> work)
+            throws IOException, InterruptedException {
         ProgressDisplay display = new ProgressDisplay(screen);
         Duration period = screen.isErrTerminal() ? TERMINAL_PERIOD : LOG_PERIOD;
         ScheduledExecutorService clock =
@@ -50,12 +56,12 @@ public final class ProgressDisplay {
         }
     }
 
-    private synchronized void show(Progress progress) {
+    private synchronized void show(String line) {
         if (screen.isErrTerminal()) {
-            screen.err().print(CLEAR_LINE + progress.rendered());
+            screen.err().print(CLEAR_LINE + line);
             screen.err().flush();
         } else {
-            screen.err().println(progress.rendered());
+            screen.err().println(line);
         }
     }
 

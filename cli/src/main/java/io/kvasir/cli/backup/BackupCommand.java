@@ -1,0 +1,228 @@
+package io.kvasir.cli.backup;
+
+import io.kvasir.archive.json.JsonItems;
+import io.kvasir.cli.option.Confirmation;
+import io.kvasir.cli.option.Connection;
+import io.kvasir.cli.option.Output;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.client.Backups;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.CreateBackupRequest;
+import io.kvasir.proto.v1.ListBackupsRequest;
+import io.kvasir.proto.v1.ListRecoverableTablesRequest;
+import io.kvasir.proto.v1.RecoveryStatus;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The `backup` command, which manages on-demand backups.
+@Command(
+        name = "backup",
+        description = "Manage backups: create, list, describe, verify, restore, delete.",
+        subcommands = {RestoreTableCommand.class, VerifyArchiveCommand.class},
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND")
+public final class BackupCommand {
+    private final Screen screen;
+
+    public BackupCommand(Screen screen) {
+        this.screen = screen;
+    }
+
+    @Command(
+            name = "create",
+            description = {
+                "Back up tables as of one moment, while clients keep working.",
+                "The cluster does the work, and continues if this command ends."
+            },
+            mixinStandardHelpOptions = true)
+    int create(
+            @Mixin Connection connection,
+            @Mixin Output output,
+            @Parameters(paramLabel = "TABLE") @Nullable List<String> tables,
+            @Option(names = "--all", description = "Back up all tables.") boolean all,
+            @Option(
+                            names = "--name",
+                            paramLabel = "NAME",
+                            defaultValue = "",
+                            description = "A name for the backups (default: from the time).")
+                    String name,
+            @Option(
+                            names = "--archive",
+                            paramLabel = "NAME",
+                            defaultValue = "",
+                            description = "One of the routers' archives (default: the first).")
+                    String archive,
+            @Option(names = "--no-wait", description = "Return once the backups have started.")
+                    boolean noWait)
+            throws IOException, InterruptedException {
+        if (all == (tables != null)) {
+            throw new InvalidArgumentException("pass either the names of tables, or --all");
+        }
+        CreateBackupRequest request =
+                CreateBackupRequest.newBuilder()
+                        .addAllTables(tables == null ? List.of() : tables)
+                        .setAllTables(all)
+                        .setName(name)
+                        .setArchive(archive)
+                        .build();
+        BackupPrinter printer = new BackupPrinter(screen, output);
+        try (KvasirClient client = connection.open()) {
+            long start = System.nanoTime();
+            List<Backup> backups = new ArrayList<>();
+            for (Backup started : client.backups().create(request)) {
+                backups.add(
+                        noWait
+                                ? started
+                                : await(client.backups(), started.getId(), printer, start));
+            }
+            if (backups.isEmpty()) {
+                screen.warn("the cluster has no tables");
+            }
+            printer.backups(backups);
+            return backups.stream().anyMatch(each -> each.getState() == Backup.State.FAILED)
+                    ? 1
+                    : 0;
+        }
+    }
+
+    /// Returns a failed backup too, so that the others are still reported.
+    private Backup await(Backups backups, String id, BackupPrinter printer, long startNanos)
+            throws IOException, InterruptedException {
+        Consumer<String> retries = printer.retries();
+        try {
+            return printer.during(
+                    startNanos,
+                    progress ->
+                            backups.await(
+                                    id,
+                                    backup -> {
+                                        progress.accept(backup.getProgress());
+                                        retries.accept(
+                                                backup.getState() == Backup.State.CREATING
+                                                        ? backup.getError()
+                                                        : "");
+                                    }));
+        } catch (KvasirException e) {
+            if (e.code() == ErrorCode.PRECONDITION_FAILED) {
+                return backups.describe(id);
+            }
+            screen.warn("the backup may still complete; see: kvasir backup describe " + id);
+            throw e;
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = {
+                "List the backups and the restorable times in the archives.",
+                "They include those of deleted tables and of other clusters."
+            },
+            mixinStandardHelpOptions = true)
+    int list(
+            @Mixin Connection connection,
+            @Mixin Output output,
+            @Parameters(arity = "0..1", paramLabel = "TABLE", defaultValue = "") String table,
+            @Option(
+                            names = "--archive",
+                            paramLabel = "NAME",
+                            defaultValue = "",
+                            description = "List only this archive.")
+                    String archive,
+            @Option(
+                            names = "--recovery",
+                            description =
+                                    "List only the restorable times, which JSON otherwise omits.")
+                    boolean onlyRecovery) {
+        try (KvasirClient client = connection.open()) {
+            List<Backup> backups =
+                    onlyRecovery
+                            ? List.of()
+                            : client.backups()
+                                    .list(
+                                            ListBackupsRequest.newBuilder()
+                                                    .setTable(table)
+                                                    .setArchive(archive)
+                                                    .build());
+            new BackupPrinter(screen, output).backups(backups);
+            if (output.isJson() && !onlyRecovery) {
+                return 0;
+            }
+            List<RecoveryStatus> tables =
+                    client.backups()
+                            .listRecoverable(
+                                    ListRecoverableTablesRequest.newBuilder()
+                                            .setTable(table)
+                                            .setArchive(archive)
+                                            .build());
+            if (output.isJson()) {
+                tables.forEach(each ->
+                        screen.out()
+                                .println(
+                                        JsonItems.written(
+                                                json -> RecoveryOutput.write(json, each))));
+            } else if (!tables.isEmpty()) {
+                screen.out()
+                        .print(
+                                (backups.isEmpty() ? "" : "\n")
+                                        + RecoveryOutput.windows(tables).rendered(0));
+            } else if (backups.isEmpty()) {
+                screen.err().println(onlyRecovery ? "no restorable times" : "no backups");
+            }
+        }
+        return 0;
+    }
+
+    @Command(
+            name = "describe",
+            description = "Show a backup's state and progress.",
+            mixinStandardHelpOptions = true)
+    int describe(
+            @Mixin Connection connection,
+            @Mixin Output output,
+            @Parameters(paramLabel = "BACKUP", description = BackupNames.FORMS) String backup) {
+        try (KvasirClient client = connection.open()) {
+            new BackupPrinter(screen, output)
+                    .backups(BackupNames.all(client.backups(), backup, ""));
+        }
+        return 0;
+    }
+
+    @Command(
+            name = "delete",
+            description = "Delete backups, or cancel their creation.",
+            mixinStandardHelpOptions = true)
+    int delete(
+            @Mixin Connection connection,
+            @Mixin Output output,
+            @Mixin Confirmation confirmation,
+            @Parameters(arity = "1..*", paramLabel = "BACKUP", description = BackupNames.FORMS)
+                    List<String> names)
+            throws IOException {
+        List<Backup> deleted = new ArrayList<>();
+        try (KvasirClient client = connection.open()) {
+            List<String> ids =
+                    names.stream()
+                            .map(name -> BackupNames.id(client.backups(), name, ""))
+                            .distinct()
+                            .toList();
+            if (!confirmation.isGiven(screen, "Delete backup " + String.join(", ", ids) + "?")) {
+                return 1;
+            }
+            ids.forEach(id -> deleted.add(client.backups().delete(id)));
+        } finally {
+            new BackupPrinter(screen, output).backups(deleted);
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,171 @@
+package io.kvasir.cli.backup;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvasir.archive.json.JsonItems;
+import io.kvasir.cli.cluster.Figures;
+import io.kvasir.cli.option.Output;
+import io.kvasir.cli.terminal.Progress;
+import io.kvasir.cli.terminal.ProgressDisplay;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.CopyProgress;
+import io.kvasir.proto.v1.Restore;
+import io.kvasir.proto.v1.RestoreSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// The output of backups and restores, and of their progress.
+record BackupPrinter(Screen screen, Output output) {
+    private static final int FRACTION_STEPS = 1_000_000;
+
+    /// Shows the progress that a wait reports.
+    ///
+    /// @param startNanos when the awaited job started
+    <T> T during(long startNanos, Function<Consumer<CopyProgress>, T> wait)
+            throws IOException, InterruptedException {
+        AtomicReference<CopyProgress> latest =
+                new AtomicReference<>(CopyProgress.getDefaultInstance());
+        return ProgressDisplay.during(
+                screen,
+                () -> {
+                    CopyProgress now = Objects.requireNonNull(latest.get());
+                    return new Progress(
+                            now.getItems(),
+                            (long) (now.getFraction() * FRACTION_STEPS),
+                            now.getFraction() > 0 ? FRACTION_STEPS : 0,
+                            Duration.ofNanos(System.nanoTime() - startNanos));
+                },
+                () -> wait.apply(latest::set));
+    }
+
+    /// Returns a receiver of a running job's last error, which warns whenever that changes.
+    Consumer<String> retries() {
+        AtomicReference<String> last = new AtomicReference<>("");
+        return error -> {
+            if (!error.isEmpty() && !error.equals(last.getAndSet(error))) {
+                screen.warn("the cluster keeps retrying, also after Ctrl-C: " + error);
+            }
+        };
+    }
+
+    void backups(List<Backup> backups) {
+        if (output.isJson()) {
+            backups.forEach(
+                    each -> screen.out().println(JsonItems.written(json -> write(json, each))));
+        } else if (!backups.isEmpty()) {
+            TextTable rows =
+                    new TextTable(
+                            List.of(
+                                    "backup", "table", "time", "state", "items", "stored",
+                                    "archive", "name"));
+            for (Backup each : backups) {
+                rows.row(
+                        List.of(
+                                each.getId(),
+                                each.getTable().getName(),
+                                TimeText.shown(each.getTimeMs()),
+                                each.getState()
+                                        + (each.getState() == Backup.State.CREATING
+                                                ? " " + shown(each.getProgress())
+                                                : ""),
+                                Long.toString(each.getProgress().getItems()),
+                                Figures.bytes(each.getStoredBytes()),
+                                each.getArchive(),
+                                each.getName()));
+            }
+            // IDs and times are copied into commands, so they are never truncated.
+            screen.out().print(rows.rendered(0));
+            backups.stream()
+                    .filter(each -> !each.getError().isEmpty())
+                    .forEach(
+                            each -> screen.warn("backup " + each.getId() + ": " + each.getError()));
+        }
+    }
+
+    void restore(Restore restore) {
+        if (output.isJson()) {
+            screen.out().println(JsonItems.written(json -> write(json, restore)));
+            return;
+        }
+        RestoreSource source = restore.getSource();
+        String subject =
+                "%s as of %s into %s"
+                        .formatted(
+                                source.getTable(),
+                                TimeText.shown(source.getTimeMs()),
+                                restore.getTable().getName());
+        screen.out()
+                .println(
+                        switch (restore.getState()) {
+                            case COMPLETED ->
+                                    "restored "
+                                            + subject
+                                            + ": "
+                                            + restore.getProgress().getItems()
+                                            + " items";
+                            case FAILED -> "failed to restore " + subject;
+                            default -> "restoring " + subject + ": " + shown(restore.getProgress());
+                        });
+        if (!restore.getError().isEmpty()) {
+            screen.warn(restore.getError());
+        }
+    }
+
+    /// Such as `40%, 1:05 left`.
+    static String shown(CopyProgress progress) {
+        return (int) (progress.getFraction() * 100)
+                + "%"
+                + (progress.hasEtaMs()
+                        ? ", " + Progress.clock(Duration.ofMillis(progress.getEtaMs())) + " left"
+                        : "");
+    }
+
+    private static void write(JsonGenerator json, Backup backup) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("id", backup.getId());
+        json.writeStringField("name", backup.getName());
+        json.writeStringField("table", backup.getTable().getName());
+        json.writeStringField("tableId", backup.getTable().getId());
+        json.writeStringField("time", TimeText.shown(backup.getTimeMs()));
+        json.writeStringField("state", backup.getState().name());
+        json.writeStringField("archive", backup.getArchive());
+        json.writeNumberField("storedBytes", backup.getStoredBytes());
+        write(json, backup.getProgress());
+        writeUnlessEmpty(json, "error", backup.getError());
+        json.writeEndObject();
+    }
+
+    static void write(JsonGenerator json, Restore restore) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("table", restore.getTable().getName());
+        json.writeStringField("state", restore.getState().name());
+        json.writeStringField("sourceTable", restore.getSource().getTable());
+        writeUnlessEmpty(json, "backup", restore.getSource().getBackupId());
+        json.writeStringField("time", TimeText.shown(restore.getSource().getTimeMs()));
+        write(json, restore.getProgress());
+        writeUnlessEmpty(json, "error", restore.getError());
+        json.writeEndObject();
+    }
+
+    static void write(JsonGenerator json, CopyProgress progress) throws IOException {
+        json.writeNumberField("items", progress.getItems());
+        json.writeNumberField("bytes", progress.getBytes());
+        json.writeNumberField("fraction", progress.getFraction());
+        if (progress.hasEtaMs()) {
+            json.writeNumberField("timeLeftMs", progress.getEtaMs());
+        }
+    }
+
+    static void writeUnlessEmpty(JsonGenerator json, String field, String value)
+            throws IOException {
+        if (!value.isEmpty()) {
+            json.writeStringField(field, value);
+        }
+    }
+}

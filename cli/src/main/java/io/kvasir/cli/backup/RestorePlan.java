@@ -1,0 +1,82 @@
+package io.kvasir.cli.backup;
+
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.RecoveryStatus;
+import io.kvasir.proto.v1.RestoreSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// The choice of a source for each table in the archives.
+///
+/// @param sources by table name; each has its time, and a backup ID or a table ID
+/// @param deleted the tables that had been deleted by the time
+/// @param missing the tables that have no source for the time
+record RestorePlan(
+        SortedMap<String, RestoreSource> sources,
+        SortedSet<String> deleted,
+        SortedSet<String> missing) {
+    /// Takes each table's newest state that is not after the time: a restorable time, or a backup.
+    ///
+    /// @param timeMs `Long.MAX_VALUE` for the newest states
+    static RestorePlan of(List<Backup> backups, List<RecoveryStatus> recoverable, long timeMs) {
+        List<RestoreSource> candidates = new ArrayList<>();
+        SortedSet<String> missing = new TreeSet<>();
+        Set<String> deletedIds = new HashSet<>();
+        for (Backup backup : backups) {
+            // A backup with a corrupt manifest has no table.
+            String table = backup.getTable().getName();
+            missing.add(table.isEmpty() ? "the table of backup " + backup.getId() : table);
+            if (backup.getState() == Backup.State.AVAILABLE && backup.getTimeMs() <= timeMs) {
+                candidates.add(
+                        source(table, backup.getTable().getId(), backup.getTimeMs())
+                                .setBackupId(backup.getId())
+                                .build());
+            }
+        }
+        for (RecoveryStatus table : recoverable) {
+            missing.add(table.getTable());
+            table.getWindowsList().stream()
+                    .filter(window -> window.getFromMs() <= timeMs)
+                    .forEach(window ->
+                            candidates.add(
+                                    source(
+                                                    table.getTable(),
+                                                    table.getTableId(),
+                                                    Math.min(timeMs, window.getToMs()))
+                                            .build()));
+            if (table.getDeleted()
+                    && table.getWindowsList().stream()
+                            .allMatch(window -> window.getToMs() < timeMs)) {
+                deletedIds.add(table.getTableId());
+            }
+        }
+        SortedMap<String, RestoreSource> sources = new TreeMap<>();
+        candidates.sort(Comparator.comparingLong(RestoreSource::getTimeMs));
+        candidates.forEach(each -> sources.put(each.getTable(), each));
+        missing.removeAll(sources.keySet());
+        SortedSet<String> deleted =
+                sources.values().stream()
+                        .filter(each -> deletedIds.contains(each.getTableId()))
+                        .map(RestoreSource::getTable)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        sources.keySet().removeAll(deleted);
+        return new RestorePlan(sources, deleted, missing);
+    }
+
+    private static RestoreSource.Builder source(String table, String id, long timeMs) {
+        return RestoreSource.newBuilder().setTable(table).setTableId(id).setTimeMs(timeMs);
+    }
+
+    /// Whether all sources hold one moment, so that no transaction is restored in part.
+    boolean isConsistent() {
+        return sources.values().stream().map(RestoreSource::getTimeMs).distinct().count() <= 1;
+    }
+}

@@ -1,0 +1,156 @@
+package io.kvasir.cli.backup;
+
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveVerifier;
+import io.kvasir.archive.format.ArchiveVerifier.Report;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.json.JsonItems;
+import io.kvasir.archive.store.Archive;
+import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.cli.cluster.Figures;
+import io.kvasir.cli.option.ArchiveLocation;
+import io.kvasir.cli.option.Output;
+import io.kvasir.cli.terminal.ProgressDisplay;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.model.error.InvalidArgumentException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The `backup verify` command, which checks an archive without a cluster.
+@Command(
+        name = "verify",
+        description = {
+            "Read every object of an archive and check its checksum. It needs no cluster.",
+            "The exit status is 1 if an object is corrupt or missing, or there is nothing to verify."
+        },
+        mixinStandardHelpOptions = true)
+public final class VerifyArchiveCommand implements Callable<Integer> {
+    private final Screen screen;
+
+    @Mixin private Output output;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "LOCATION",
+            description =
+                    "A directory, or a location as in the router setting archives, such as"
+                            + " s3://BUCKET/PREFIX?endpoint=URL (default: data/archive, that of `dev`).")
+    private String location = "data/archive";
+
+    @Option(names = "--backup", paramLabel = "ID", description = "Verify only this backup.")
+    private @Nullable String backup;
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description = "The keys of an encrypted archive.")
+    private @Nullable Path keyFile;
+
+    public VerifyArchiveCommand(Screen screen) {
+        this.screen = screen;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Optional<String> id =
+                Optional.ofNullable(backup)
+                        .map(text ->
+                                BackupNames.id(text)
+                                        .orElseThrow(() ->
+                                                new InvalidArgumentException(
+                                                        "--backup is '"
+                                                                + text
+                                                                + "'; it must be a backup's ID or ARN")));
+        Archive archive = archive();
+        AtomicLong objects = new AtomicLong();
+        AtomicLong bytes = new AtomicLong();
+        try (ObjectStore store = archive.store()) {
+            ArchiveKeys keys =
+                    Optional.ofNullable(keyFile)
+                            .or(archive::keyFile)
+                            .map(ArchiveKeys::read)
+                            .orElse(ArchiveKeys.NONE);
+            return print(
+                    ProgressDisplay.showing(
+                            screen,
+                            () ->
+                                    "verified "
+                                            + objects
+                                            + " data objects, "
+                                            + Figures.bytes(bytes.get()),
+                            () ->
+                                    ArchiveVerifier.verify(
+                                            new BackupStore(store, keys),
+                                            id,
+                                            report -> {
+                                                objects.set(report.objects());
+                                                bytes.set(report.bytes());
+                                            })));
+        }
+    }
+
+    private Archive archive() {
+        if (!ArchiveLocation.hasScheme(location) && !Files.isDirectory(Path.of(location))) {
+            throw new InvalidArgumentException(
+                    "'"
+                            + location
+                            + "' is not a directory; pass the archive's directory or s3: location, and select a backup with --backup");
+        }
+        return Archive.parse("to verify", ArchiveLocation.of(location));
+    }
+
+    private int print(Report report) {
+        boolean isEmpty = report.backups() == 0 && report.tables() == 0;
+        boolean isIntact = report.problems().isEmpty() && !isEmpty;
+        if (output.isJson()) {
+            screen.out()
+                    .println(
+                            JsonItems.written(json -> {
+                                json.writeStartObject();
+                                json.writeBooleanField("intact", isIntact);
+                                json.writeNumberField("backups", report.backups());
+                                json.writeNumberField("tables", report.tables());
+                                json.writeNumberField("objects", report.objects());
+                                json.writeNumberField("bytes", report.bytes());
+                                json.writeFieldName("problems");
+                                json.writeArray(
+                                        report.problems().toArray(String[]::new),
+                                        0,
+                                        report.problems().size());
+                                json.writeFieldName("gaps");
+                                json.writeArray(
+                                        report.gaps().toArray(String[]::new),
+                                        0,
+                                        report.gaps().size());
+                                json.writeEndObject();
+                            }));
+        } else {
+            Screen safe = screen.escapingControls();
+            report.gaps().forEach(safe::warn);
+            report.problems().forEach(safe.out()::println);
+            screen.out()
+                    .printf(
+                            Locale.ROOT,
+                            "verified %d backups and the recovery data of %d tables (%d data objects, %s): %s%n",
+                            report.backups(),
+                            report.tables(),
+                            report.objects(),
+                            Figures.bytes(report.bytes()),
+                            isIntact ? "intact" : report.problems().size() + " problems");
+        }
+        if (isEmpty) {
+            screen.err().println("error: the location holds no backups and no recovery data");
+        }
+        return isIntact ? 0 : 1;
+    }
+}

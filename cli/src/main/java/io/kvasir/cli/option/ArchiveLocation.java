@@ -1,0 +1,22 @@
+package io.kvasir.cli.option;
+
+import java.nio.file.Path;
+
+/// The conversion of arguments to the locations of the router setting `archives`.
+public final class ArchiveLocation {
+    private ArchiveLocation() {}
+
+    public static boolean hasScheme(String argument) {
+        return argument.matches("(?s)(file:|s3:|\\w+://).*");
+    }
+
+    /// @param argument a location, or the path of a directory
+    public static String of(String argument) {
+        return hasScheme(argument) ? argument : of(Path.of(argument));
+    }
+
+    /// Escapes commas too, which separate the setting's entries.
+    public static String of(Path directory) {
+        return directory.toAbsolutePath().normalize().toUri().toString().replace(",", "%2C");
+    }
+}

@@ -1,0 +1,311 @@
+package io.kvasir.cli.table;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
+import io.kvasir.cli.option.Confirmation;
+import io.kvasir.cli.option.Connection;
+import io.kvasir.cli.option.Output;
+import io.kvasir.cli.terminal.ProgressDisplay;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.TableNotFoundException;
+import io.kvasir.client.TableReplicas;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.v1.CheckReplicasResponse;
+import io.kvasir.proto.v1.ReplicaDifference;
+import io.kvasir.proto.v1.ReplicasResponse;
+import io.kvasir.proto.v1.TableReplica;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The `table replica` command, which manages the regions of a global table.
+@Command(
+        name = "replica",
+        description =
+                "Manage a global table's replicas in other regions: add, remove, list, check.",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND")
+public final class ReplicaCommand {
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final String NO_WAIT = "Return once the change is accepted.";
+
+    private final Screen screen;
+
+    public ReplicaCommand(Screen screen) {
+        this.screen = screen;
+    }
+
+    @Command(
+            name = "add",
+            description = {
+                "Replicate a table to other regions, and wait until they have all items.",
+                "Every region then accepts writes, and the last writer wins."
+            },
+            mixinStandardHelpOptions = true)
+    int add(
+            @Mixin Connection connection,
+            @Mixin Output output,
+            @Parameters(index = "0", paramLabel = "TABLE") String table,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "REGION") List<String> regions,
+            @Option(
+                            names = "--strong",
+                            description =
+                                    "Make the table strongly consistent instead, on one cluster"
+                                            + " that is stretched over the regions.")
+                    boolean strong,
+            @Option(names = "--no-wait", description = NO_WAIT) boolean noWait)
+            throws IOException, InterruptedException {
+        try (KvasirClient client = connection.open()) {
+            TableReplicas replicas = client.replicas(table);
+            if (strong) {
+                return print(output, replicas.addStrong(regions));
+            }
+            ReplicasResponse state = ReplicasResponse.getDefaultInstance();
+            for (String region : regions) {
+                state = replicas.add(region);
+                if (!noWait) {
+                    state =
+                            await(
+                                    replicas,
+                                    state,
+                                    region,
+                                    each -> each.getState() == TableReplica.State.CREATING);
+                    if (find(state, region)
+                            .filter(each -> each.getState() == TableReplica.State.ACTIVE)
+                            .isEmpty()) {
+                        screen.err()
+                                .println(
+                                        "error: the replica in "
+                                                + region
+                                                + " was removed before it became active");
+                        return 1;
+                    }
+                }
+            }
+            return print(output, state);
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Delete a table in a region, once the other regions have all its writes.",
+            mixinStandardHelpOptions = true)
+    int remove(
+            @Mixin Connection connection,
+            @Mixin Output output,
+            @Mixin Confirmation confirmation,
+            @Parameters(index = "0", paramLabel = "TABLE") String table,
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "REGION",
+                            description = "One region, or all others of a strong table.")
+                    List<String> regions,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Remove a lost region without contacting it. Its writes"
+                                            + " that reached no other region are lost.")
+                    boolean force,
+            @Option(names = "--no-wait", description = NO_WAIT) boolean noWait)
+            throws IOException, InterruptedException {
+        if (force && regions.size() > 1) {
+            throw new InvalidArgumentException("--force removes one region at a time");
+        }
+        String question =
+                "Remove the replica of "
+                        + table
+                        + " in "
+                        + String.join(", ", regions)
+                        + (force ? ", and lose its unreplicated writes?" : "?");
+        try (KvasirClient client = connection.open()) {
+            if (!confirmation.isGiven(screen, question)) {
+                return 1;
+            }
+            TableReplicas replicas = client.replicas(table);
+            ReplicasResponse state =
+                    force
+                            ? replicas.removeLost(regions.getFirst())
+                            : replicas.remove(regions.toArray(String[]::new));
+            return print(
+                    output, noWait ? state : await(replicas, state, regions.getFirst(), _ -> true));
+        }
+    }
+
+    /// Waits while the region is listed and its replica is pending.
+    private ReplicasResponse await(
+            TableReplicas replicas,
+            ReplicasResponse first,
+            String region,
+            Predicate<TableReplica> isPending)
+            throws IOException, InterruptedException {
+        AtomicReference<String> line = new AtomicReference<>("");
+        return ProgressDisplay.showing(
+                screen,
+                () -> "waiting for " + region + ": " + line,
+                () -> {
+                    ReplicasResponse state = first;
+                    while (find(state, region).filter(isPending).isPresent()) {
+                        line.set(TableStatus.shown(find(state, region).orElseThrow()));
+                        Thread.sleep(POLL);
+                        try {
+                            state = replicas.list();
+                        } catch (TableNotFoundException removedHere) {
+                            state = ReplicasResponse.getDefaultInstance();
+                        }
+                    }
+                    return state;
+                });
+    }
+
+    private static Optional<TableReplica> find(ReplicasResponse state, String region) {
+        return state.getReplicasList().stream()
+                .filter(each -> each.getRegion().equals(region))
+                .findFirst();
+    }
+
+    @Command(
+            name = "list",
+            description =
+                    "Show a table's regions, with this region's lag behind each, and the conflicts.",
+            mixinStandardHelpOptions = true)
+    int list(
+            @Mixin Connection connection,
+            @Mixin Output output,
+            @Parameters(paramLabel = "TABLE") String table) {
+        try (KvasirClient client = connection.open()) {
+            return print(output, client.replicas(table).list());
+        }
+    }
+
+    private int print(Output output, ReplicasResponse state) {
+        if (output.isJson()) {
+            screen.out()
+                    .println(
+                            JsonItems.written(json -> {
+                                json.writeStartObject();
+                                TableStatus.write(json, state);
+                                json.writeEndObject();
+                            }));
+        } else if (state.getReplicasCount() == 0) {
+            screen.out().println("no replicas");
+        } else {
+            TextTable rows =
+                    new TextTable(List.of("region", "replica (" + TableStatus.mode(state) + ")"));
+            state.getReplicasList()
+                    .forEach(each -> rows.row(List.of(each.getRegion(), TableStatus.shown(each))));
+            screen.out().print(rows.rendered(0));
+        }
+        return 0;
+    }
+
+    @Command(
+            name = "check",
+            description = {
+                "Compare all items between the regions, while the table is in use.",
+                "The exit status is 1 if items differ. Writes that may still be in flight are"
+                        + " counted separately."
+            },
+            mixinStandardHelpOptions = true)
+    int check(
+            @Mixin Connection connection,
+            @Mixin Output output,
+            @Parameters(paramLabel = "TABLE") String table)
+            throws IOException, InterruptedException {
+        AtomicLong compared = new AtomicLong();
+        long start = System.nanoTime();
+        try (KvasirClient client = connection.open()) {
+            CheckReplicasResponse result =
+                    ProgressDisplay.during(
+                            screen,
+                            () -> CountCommand.progress(compared.get(), start),
+                            () ->
+                                    client.replicas(table)
+                                            .check(sum ->
+                                                    compared.set(
+                                                            sum.getEqual()
+                                                                    + sum.getInFlight()
+                                                                    + sum.getDifferent())));
+            if (output.isJson()) {
+                screen.out()
+                        .println(JsonItems.written(json -> write(json, result, output.format())));
+            } else {
+                printDifferences(result);
+            }
+            return result.getDifferent() == 0 ? 0 : 1;
+        }
+    }
+
+    private void printDifferences(CheckReplicasResponse result) {
+        TextTable rows =
+                new TextTable(
+                        Stream.concat(
+                                        Stream.of("key"),
+                                        result.getRegionsList().stream()
+                                                .map(region -> "version in " + region))
+                                .toList());
+        for (ReplicaDifference difference : result.getDifferencesList()) {
+            String key = JsonItems.write(ItemCodec.fromWire(difference.getKey()), JsonFormat.PLAIN);
+            rows.row(
+                    Stream.concat(
+                                    Stream.of(key),
+                                    difference.getVersionsList().stream()
+                                            .map(version ->
+                                                    version == 0 ? "absent" : version.toString()))
+                            .toList());
+        }
+        if (result.getDifferencesCount() > 0) {
+            screen.out().print(rows.rendered(0));
+        }
+        screen.out()
+                .printf(
+                        Locale.ROOT,
+                        "compared %s: %d items equal, %d in flight, %d different%n",
+                        String.join(", ", result.getRegionsList()),
+                        result.getEqual(),
+                        result.getInFlight(),
+                        result.getDifferent());
+    }
+
+    private static void write(JsonGenerator json, CheckReplicasResponse result, JsonFormat format)
+            throws IOException {
+        json.writeStartObject();
+        json.writeFieldName("regions");
+        json.writeArray(
+                result.getRegionsList().toArray(String[]::new), 0, result.getRegionsCount());
+        json.writeNumberField("equal", result.getEqual());
+        json.writeNumberField("inFlight", result.getInFlight());
+        json.writeNumberField("different", result.getDifferent());
+        json.writeArrayFieldStart("differences");
+        for (ReplicaDifference difference : result.getDifferencesList()) {
+            json.writeStartObject();
+            json.writeFieldName("key");
+            JsonItems.writeItem(json, ItemCodec.fromWire(difference.getKey()), format);
+            // As strings, because versions exceed the precision of many JSON readers.
+            json.writeFieldName("versions");
+            json.writeArray(
+                    difference.getVersionsList().stream()
+                            .map(Object::toString)
+                            .toArray(String[]::new),
+                    0,
+                    difference.getVersionsCount());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+}
