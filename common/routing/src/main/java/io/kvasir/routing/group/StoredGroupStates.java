@@ -1,5 +1,9 @@
 package io.kvasir.routing.group;
 
+import static io.kvasir.routing.SystemTables.isApplied;
+import static io.kvasir.routing.SystemTables.items;
+import static io.kvasir.routing.SystemTables.onceIf;
+
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.item.AttributeValue;
@@ -14,6 +18,7 @@ import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.SystemTables;
 import io.kvasir.routing.TableAdmin;
 import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.EncodedItem;
@@ -63,7 +68,7 @@ final class StoredGroupStates implements GroupStates {
     private static final String LEASE = "lease";
     private static final String LEASED_UNTIL = "leasedUntil";
 
-    private static final long TABLE_POLL_MILLIS = 20;
+    
 
     private final DataPlane data;
     private final TableAdmin tables;
@@ -134,25 +139,7 @@ final class StoredGroupStates implements GroupStates {
         return items(after -> data.query(query(group, prefix, after), caller));
     }
 
-    /// @param pages reads the page after a key
-    private static List<Item> items(Function<Optional<Item>, CompletableFuture<Page>> pages) {
-        List<Item> entries = new ArrayList<>();
-        Optional<Item> next = Optional.empty();
-        do {
-            Page page;
-            try {
-                page = DataPlane.await(pages.apply(next));
-            } catch (RequestFailedException e) {
-                if (e.code() == ErrorCode.TABLE_NOT_FOUND) {
-                    return List.of();
-                }
-                throw e;
-            }
-            page.items().forEach(each -> entries.add(each.item()));
-            next = page.lastEvaluatedKey();
-        } while (next.isPresent());
-        return entries;
-    }
+    
 
     private static Query query(GroupName group, String prefix, Optional<Item> after) {
         Substitutions names =
@@ -188,14 +175,12 @@ final class StoredGroupStates implements GroupStates {
 
     @Override
     public void begin(Reader reader, SequencedMap<String, Position> start, Caller caller) {
-        awaitTable(caller);
+        SystemTables.create(tables, TABLE, KEYS, caller);
         LinkedHashMap<String, AttributeValue> positions = new LinkedHashMap<>();
         start.forEach(
                 (shard, position) -> positions.put(shard, AttributeValue.of(position.version())));
         Item item = key(reader, START).with(POSITIONS, new MapValue(positions));
-        try {
-            DataPlane.await(
-                    data.put(
+        isApplied(data.put(
                             new PutItem(
                                     TABLE,
                                     EncodedItem.of(item),
@@ -204,44 +189,7 @@ final class StoredGroupStates implements GroupStates {
                                             Map.of("#entry", ENTRY),
                                             Map.of())),
                             caller));
-        } catch (RequestFailedException e) {
-            if (e.code() != ErrorCode.CONDITION_FAILED) {
-                throw e;
-            }
-        }
-    }
-
-    private void awaitTable(Caller caller) {
-        try {
-            DataPlane.await(tables.create(TABLE, KEYS, caller));
-        } catch (RequestFailedException e) {
-            if (e.code() != ErrorCode.TABLE_ALREADY_EXISTS && e.code() != ErrorCode.TABLE_IN_USE) {
-                throw e;
-            }
-        }
-        while (true) {
-            try {
-                DataPlane.await(tables.serving(TABLE, caller));
-                return;
-            } catch (RequestFailedException e) {
-                if (e.code() != ErrorCode.TABLE_NOT_FOUND
-                        || caller.deadline().timeRemaining(TimeUnit.MILLISECONDS)
-                                < TABLE_POLL_MILLIS) {
-                    throw e;
-                }
-            }
-            pause();
-        }
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(TABLE_POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RequestFailedException(
-                    ErrorCode.UNAVAILABLE, "interrupted while " + TABLE + " was being created");
-        }
+        
     }
 
     @Override
@@ -316,31 +264,17 @@ final class StoredGroupStates implements GroupStates {
             condition = "#lease = :seen";
             values.put(":seen", AttributeValue.of(seen));
         }
-        try {
-            DataPlane.await(
-                    data.update(
+        return isApplied(data.update(
                             new UpdateItem(
                                     TABLE,
                                     key(reader, SHARD + shard),
                                     update.toString(),
                                     onceIf(condition, names, values)),
                             caller));
-            return true;
-        } catch (RequestFailedException e) {
-            if (e.code() == ErrorCode.CONDITION_FAILED) {
-                return false;
-            }
-            throw e;
-        }
+            
     }
 
-    /// A conditional write with a token, so that a retry returns the first outcome.
-    private static WriteOptions onceIf(
-            String condition, Map<String, String> names, Map<String, AttributeValue> values) {
-        return WriteOptions.DEFAULT
-                .withCondition(condition, new Substitutions(names, values))
-                .withClientRequestToken(UUID.randomUUID().toString());
-    }
+    
 
     private static Item key(Reader reader, String entry) {
         return Item.of(GROUP, AttributeValue.of(reader.group().key()))
