@@ -39,16 +39,20 @@ public final class ExportLayout {
     private final ExportRequest request;
     private final String root;
 
-    
     public ExportLayout(String id, ExportRequest request) {
         String prefix = request.getPrefix();
         this.id = id;
         this.request = request;
         this.root = prefix + (prefix.isEmpty() || prefix.endsWith("/") ? "" : "/") + "AWSDynamoDB/";
-        }
+    }
 
-/// @throws InvalidArgumentException if the request's prefix makes a key invalid
-public static void checkPrefix(ExportRequest request) { ObjectKeys.checkPrefix(request.getPrefix()); ExportLayout example = new ExportLayout("00000000000000-00000000", request); ObjectKeys.check(example.dataKey(0)); ObjectKeys.check(example.summaryKey()); }
+    /// @throws InvalidArgumentException if the request's prefix makes a key invalid
+    public static void checkPrefix(ExportRequest request) {
+        ObjectKeys.checkPrefix(request.getPrefix());
+        ExportLayout example = new ExportLayout("00000000000000-00000000", request);
+        ObjectKeys.check(example.dataKey(0));
+        ObjectKeys.check(example.summaryKey());
+    }
 
     public String arn() {
         return request.getTableArn() + "/export/" + id;

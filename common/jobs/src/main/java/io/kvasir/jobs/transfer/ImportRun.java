@@ -21,6 +21,7 @@ import io.kvasir.proto.Errors;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ImportState;
 import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.routing.ManagedTables;
 import io.kvasir.routing.bulk.BulkStorage;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,8 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// One attempt at an import, with a checkpoint after each batch. As in DynamoDB, invalid records are
-/// skipped: the import then fails, but its table keeps the valid items.
+/// One attempt at an import, with a checkpoint after each batch. As in DynamoDB, invalid records
+/// are skipped: the import then fails, but its table keeps the valid items.
 final class ImportRun {
     private static final int BATCH_BYTES = 1 << 20;
     private static final int BATCH_RECORDS_MAX = 4096;
@@ -47,24 +48,40 @@ final class ImportRun {
     private long batchBytes;
 
     ImportRun(Lease lease, Archives archives, ManagedTables tables, BulkStorage bulk) {
-        this.lease = lease; this.tables = tables; this.bulk = bulk;
+        this.lease = lease;
+        this.tables = tables;
+        this.bulk = bulk;
         this.state = lease.job().state(ImportState.parser()).toBuilder();
         this.store = archives.get(state.getRequest().getBucket()).store();
     }
 
     JobResult run() throws IOException {
-        Optional<Table> table = tables.find(new TableName(state.getRequest().getTable().getTable()), lease.caller()).filter(found -> found.id().equals(state.getTableId()) && found.state() != Table.State.DELETING);
+        Optional<Table> table =
+                tables.find(new TableName(state.getRequest().getTable().getTable()), lease.caller())
+                        .filter(found ->
+                                found.id().equals(state.getTableId())
+                                        && found.state() != Table.State.DELETING);
         if (!state.getFilled()) {
-            if (table.isEmpty()) { return JobResult.failed(Transfers.CANCELLED + ": the table was deleted"); }
-            try { state.setFailure(fill(table.get())); }
-            catch (IOException e) { state.setFailure(Transfers.permanent(e, lease.job())); }
-            catch (InvalidArgumentException e) { state.setFailure("S3InvalidKey: " + e.getMessage()); }
+            if (table.isEmpty()) {
+                return JobResult.failed(Transfers.CANCELLED + ": the table was deleted");
+            }
+            try {
+                state.setFailure(fill(table.get()));
+            } catch (IOException e) {
+                state.setFailure(Transfers.permanent(e, lease.job()));
+            } catch (InvalidArgumentException e) {
+                state.setFailure("S3InvalidKey: " + e.getMessage());
+            }
             lease.checkpoint(state.setFilled(true).build());
         }
         boolean hasFailed = !state.getFailure().isEmpty();
         if (table.isPresent() && table.get().state() == Table.State.CREATING) {
-            if (hasFailed && state.getImported() == 0) { tables.delete(table.get(), lease.caller()); }
-            else if (tables.finishFill(table.get(), lease.caller()).state() == Table.State.CREATING) { return JobResult.again(ACTIVE_POLL); }
+            if (hasFailed && state.getImported() == 0) {
+                tables.delete(table.get(), lease.caller());
+            } else if (tables.finishFill(table.get(), lease.caller()).state()
+                    == Table.State.CREATING) {
+                return JobResult.again(ACTIVE_POLL);
+            }
         }
         return hasFailed ? JobResult.failed(state.getFailure()) : JobResult.SUCCEEDED;
     }
@@ -73,24 +90,47 @@ final class ImportRun {
     private String fill(Table table) throws IOException {
         String prefix = state.getRequest().getPrefix();
         List<ObjectStore.Entry> listed = store.list(prefix);
-        List<ObjectStore.Entry> objects = listed.stream().filter(object -> !ExportLayout.isMetadata(object.key()) && !object.key().endsWith(".DS_Store")).toList();
-        if (objects.isEmpty()) { return "S3NoSuchKey: no data object has the prefix '" + prefix + "'"; }
-        if (objects.size() > OBJECTS_MAX) { return "LimitExceeded: " + objects.size() + " objects have the prefix; the limit is " + OBJECTS_MAX; }
+        List<ObjectStore.Entry> objects =
+                listed.stream()
+                        .filter(object ->
+                                !ExportLayout.isMetadata(object.key())
+                                        && !object.key().endsWith(".DS_Store"))
+                        .toList();
+        if (objects.isEmpty()) {
+            return "S3NoSuchKey: no data object has the prefix '" + prefix + "'";
+        }
+        if (objects.size() > OBJECTS_MAX) {
+            return "LimitExceeded: "
+                    + objects.size()
+                    + " objects have the prefix; the limit is "
+                    + OBJECTS_MAX;
+        }
         Optional<String> missing = ExportLayout.missingFile(store, listed);
-        if (missing.isPresent()) { return "S3NoSuchKey: the export's manifest lists " + ErrorText.value(missing.get()) + ", which is not under the prefix"; }
+        if (missing.isPresent()) {
+            return "S3NoSuchKey: the export's manifest lists "
+                    + ErrorText.value(missing.get())
+                    + ", which is not under the prefix";
+        }
         long total = objects.stream().mapToLong(ObjectStore.Entry::bytes).sum();
         long done = 0;
         for (ObjectStore.Entry object : objects) {
-            if (object.key().compareTo(state.getObject()) > 0) { state.setObject(object.key()).setObjectRecords(0); }
-            if (object.key().equals(state.getObject())) { read(table, done, total); }
+            if (object.key().compareTo(state.getObject()) > 0) {
+                state.setObject(object.key()).setObjectRecords(0);
+            }
+            if (object.key().equals(state.getObject())) {
+                read(table, done, total);
+            }
             done += object.bytes();
         }
         flush(total, total);
-        return state.getErrors() == 0 ? "" : "ItemValidationError: Some of the items failed validation checks and were not imported.";
+        return state.getErrors() == 0
+                ? ""
+                : "ItemValidationError: Some of the items failed validation checks and were not imported.";
     }
 
     private void read(Table table, long doneBefore, long total) throws IOException {
-        try (ImportObject object = new ImportObject(store.open(state.getObject()), state.getRequest())) {
+        try (ImportObject object =
+                new ImportObject(store.open(state.getObject()), state.getRequest())) {
             long count = 0;
             for (var next = object.next(); next.isPresent(); next = object.next()) {
                 lease.check();
@@ -98,7 +138,9 @@ final class ImportRun {
                     state.setObjectRecords(count);
                     add(table, next.get());
                 }
-                if (batchBytes >= BATCH_BYTES || count % BATCH_RECORDS_MAX == 0) { flush(Math.max(lease.job().done(), doneBefore + object.position()), total); }
+                if (batchBytes >= BATCH_BYTES || count % BATCH_RECORDS_MAX == 0) {
+                    flush(Math.max(lease.job().done(), doneBefore + object.position()), total);
+                }
             }
         }
     }
@@ -109,21 +151,38 @@ final class ImportRun {
             case SourceRecord.Good(long line, Item item) -> {
                 try {
                     IndexValues.require(IndexValues.Source.ITEM, table.indexes(), item::get);
-                    batch.add(ItemRecord.newBuilder().setKey(ItemCodec.toWire(ItemKeys.ofItem(table, item))).setSizeBytes((int) ItemValidator.requireItem(item)).setItem(ItemCodec.toBytes(item)).build());
+                    batch.add(
+                            ItemRecord.newBuilder()
+                                    .setKey(ItemCodec.toWire(ItemKeys.ofItem(table, item)))
+                                    .setSizeBytes((int) ItemValidator.requireItem(item))
+                                    .setItem(ItemCodec.toBytes(item))
+                                    .build());
                     batchBytes += batch.getLast().getSerializedSize();
-                } catch (InvalidArgumentException | RequestFailedException e) { reject(line, Errors.of(e).message()); }
+                } catch (InvalidArgumentException | RequestFailedException e) {
+                    reject(line, Errors.of(e).message());
+                }
             }
         }
     }
 
     private void reject(long line, String reason) {
         state.setErrors(state.getErrors() + 1);
-        if (state.getErrorSamplesCount() < ERROR_SAMPLES_MAX) { state.addErrorSamples(state.getObject() + ", line " + line + ": " + Ascii.truncate(reason, ERROR_CHARS_MAX, "...")); }
+        if (state.getErrorSamplesCount() < ERROR_SAMPLES_MAX) {
+            state.addErrorSamples(
+                    state.getObject()
+                            + ", line "
+                            + line
+                            + ": "
+                            + Ascii.truncate(reason, ERROR_CHARS_MAX, "..."));
+        }
     }
 
     private void flush(long done, long total) {
-        if (!batch.isEmpty()) { bulk.fill(List.copyOf(batch), lease.caller().deadline()); }
-        lease.checkpoint(state.setImported(state.getImported() + batch.size()).build(), done, total);
+        if (!batch.isEmpty()) {
+            bulk.fill(List.copyOf(batch), lease.caller().deadline());
+        }
+        lease.checkpoint(
+                state.setImported(state.getImported() + batch.size()).build(), done, total);
         batch.clear();
         batchBytes = 0;
     }

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// The jobs of all exports, or of all imports. A job's id starts with the hash of its client token, so
-/// concurrent retries create one job.
+/// The jobs of all exports, or of all imports. A job's id starts with the hash of its client token,
+/// so concurrent retries create one job.
 public final class TransferRecords {
     private static final Duration TOKEN_LIFETIME = Duration.ofHours(8);
     private static final Duration RETENTION = Duration.ofDays(90);
@@ -27,17 +27,28 @@ public final class TransferRecords {
     private final Jobs jobs;
     private final String kind;
 
-    TransferRecords(Jobs jobs, String kind) { this.jobs = jobs; this.kind = kind; }
+    TransferRecords(Jobs jobs, String kind) {
+        this.jobs = jobs;
+        this.kind = kind;
+    }
 
     /// The id in ARNs and object keys, in DynamoDB's form. It sorts by start time.
-    public static String publicId(Job job) { return String.format(Locale.ROOT, "%014d-%.8s", job.created().toEpochMilli(), job.id()); }
+    public static String publicId(Job job) {
+        return String.format(Locale.ROOT, "%014d-%.8s", job.created().toEpochMilli(), job.id());
+    }
 
     public Optional<Job> find(String publicId) {
-        return publicId.matches("[0-9]{14}-[0-9a-f]{8}") ? jobs.list(kind, publicId.substring(publicId.indexOf('-') + 1)).stream().filter(job -> publicId(job).equals(publicId)).findFirst() : Optional.empty();
+        return publicId.matches("[0-9]{14}-[0-9a-f]{8}")
+                ? jobs.list(kind, publicId.substring(publicId.indexOf('-') + 1)).stream()
+                        .filter(job -> publicId(job).equals(publicId))
+                        .findFirst()
+                : Optional.empty();
     }
 
     public List<Job> newestFirst() {
-        return jobs.list(kind, "").stream().sorted(Comparator.comparing(TransferRecords::publicId).reversed()).toList();
+        return jobs.list(kind, "").stream()
+                .sorted(Comparator.comparing(TransferRecords::publicId).reversed())
+                .toList();
     }
 
     /// Returns the job of a token, and creates it if the token is new or has expired.
@@ -46,20 +57,51 @@ public final class TransferRecords {
     /// @param state the initial state, given the job's id
     Job start(String token, Predicate<Job> isSame, Function<String, Message> state) {
         String prefix = Hashing.sha256().hashString(token, UTF_8).toString().substring(0, 24) + "-";
-        Optional<Job> last = jobs.list(kind, prefix).stream().max(Comparator.comparing(Job::created));
-        Job job = last.filter(old -> !hasEnded(old, TOKEN_LIFETIME)).orElseGet(() -> create(prefix + last.map(old -> old.created().getEpochSecond()).orElse(0L), state));
-        if (!isSame.test(job)) { throw new RequestFailedException(ErrorCode.TOKEN_MISMATCH, "The ClientToken was used with other parameters, for " + kind + " " + publicId(job)); }
+        Optional<Job> last =
+                jobs.list(kind, prefix).stream().max(Comparator.comparing(Job::created));
+        Job job =
+                last.filter(old -> !hasEnded(old, TOKEN_LIFETIME))
+                        .orElseGet(() ->
+                                create(
+                                        prefix
+                                                + last.map(old -> old.created().getEpochSecond())
+                                                        .orElse(0L),
+                                        state));
+        if (!isSame.test(job)) {
+            throw new RequestFailedException(
+                    ErrorCode.TOKEN_MISMATCH,
+                    "The ClientToken was used with other parameters, for "
+                            + kind
+                            + " "
+                            + publicId(job));
+        }
         return job;
     }
 
     private Job create(String id, Function<String, Message> state) {
         List<Job> all = jobs.list(kind, "");
-        if (all.stream().filter(job -> job.status() == Job.Status.RUNNING).count() >= RUNNING_MAX) { throw new RequestFailedException(ErrorCode.LIMIT_EXCEEDED, RUNNING_MAX + " " + kind + "s are in progress, which is the limit"); }
-        all.stream().filter(job -> hasEnded(job, RETENTION)).limit(DELETIONS_MAX).forEach(job -> jobs.delete(kind, job.id()));
+        if (all.stream().filter(job -> job.status() == Job.Status.RUNNING).count() >= RUNNING_MAX) {
+            throw new RequestFailedException(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    RUNNING_MAX + " " + kind + "s are in progress, which is the limit");
+        }
+        all.stream()
+                .filter(job -> hasEnded(job, RETENTION))
+                .limit(DELETIONS_MAX)
+                .forEach(job -> jobs.delete(kind, job.id()));
         jobs.create(kind, id, state.apply(id));
-        try { return jobs.get(kind, id).orElseThrow(); }
-        catch (RequestFailedException e) { throw new RequestFailedException(ErrorCode.OUTCOME_UNKNOWN, "the " + kind + " has started, but cannot be described; retry with the same ClientToken"); }
+        try {
+            return jobs.get(kind, id).orElseThrow();
+        } catch (RequestFailedException e) {
+            throw new RequestFailedException(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "the "
+                            + kind
+                            + " has started, but cannot be described; retry with the same ClientToken");
+        }
     }
 
-    private boolean hasEnded(Job job, Duration ago) { return job.status() != Job.Status.RUNNING && job.updated().plus(ago).isBefore(jobs.now()); }
+    private boolean hasEnded(Job job, Duration ago) {
+        return job.status() != Job.Status.RUNNING && job.updated().plus(ago).isBefore(jobs.now());
+    }
 }

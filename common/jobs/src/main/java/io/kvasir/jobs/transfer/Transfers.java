@@ -8,9 +8,11 @@ import io.kvasir.archive.store.ObjectKeys;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.backup.RestorePoints;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ExportState;
 import io.kvasir.proto.internal.v1.ImportRequest;
@@ -18,6 +20,7 @@ import io.kvasir.proto.internal.v1.ImportState;
 import io.kvasir.proto.internal.v1.RestorePoint;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.routing.Caller;
+import io.kvasir.routing.ManagedTables;
 import io.kvasir.routing.RoutingCore;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -44,36 +47,72 @@ public final class Transfers {
     private final ManagedTables tables;
 
     public Transfers(RoutingCore core, Jobs jobs, Archives archives, RestorePoints points) {
-        this.core = core; this.jobs = jobs; this.archives = archives; this.points = points; this.tables = new ManagedTables(core);
+        this.core = core;
+        this.jobs = jobs;
+        this.archives = archives;
+        this.points = points;
+        this.tables = new ManagedTables(core);
     }
 
     public void register(JobRunner runner) {
         if (!archives.isEmpty()) {
-            runner.register(EXPORT, CONCURRENCY_MAX, lease -> new ExportRun(lease, archives, points, jobs::now).run());
-            runner.register(IMPORT, CONCURRENCY_MAX, lease -> new ImportRun(lease, archives, tables, core.bulk()).run());
+            runner.register(
+                    EXPORT,
+                    CONCURRENCY_MAX,
+                    lease -> new ExportRun(lease, archives, points, jobs::now).run());
+            runner.register(
+                    IMPORT,
+                    CONCURRENCY_MAX,
+                    lease -> new ImportRun(lease, archives, tables, core.bulk()).run());
         }
     }
 
-    public TransferRecords exports() { return new TransferRecords(jobs, EXPORT); }
+    public TransferRecords exports() {
+        return new TransferRecords(jobs, EXPORT);
+    }
 
-    public TransferRecords imports() { return new TransferRecords(jobs, IMPORT); }
+    public TransferRecords imports() {
+        return new TransferRecords(jobs, IMPORT);
+    }
 
     public Job startExport(ExportRequest request, Caller caller) {
         check(request, request.getBucket(), caller);
         ExportLayout.checkPrefix(request);
-        return exports().start(request.getClientToken(), job -> job.state(ExportState.parser()).getRequest().equals(request), _ -> resolve(request, caller));
+        return exports()
+                .start(
+                        request.getClientToken(),
+                        job -> job.state(ExportState.parser()).getRequest().equals(request),
+                        _ -> resolve(request));
     }
 
-    private ExportState resolve(ExportRequest request, Caller caller) {
+    private ExportState resolve(ExportRequest request) {
         // An incremental export ends just before its time.
         int exclusion = request.hasFromMillis() ? 1 : 0;
         RestoreSource.Builder source = RestoreSource.newBuilder().setTable(request.getTable());
-        if (request.hasToMillis()) { source.setTimeMs(request.getToMillis() - exclusion); }
-        RestorePoint to = points.resolve(source.build(), caller);
-        ExportState.Builder state = ExportState.newBuilder().setRequest(request).setTo(to).setToMillis(Versions.millis(to.getVersion()) + exclusion);
+        if (request.hasToMillis()) {
+            source.setTimeMs(request.getToMillis() - exclusion);
+        }
+        RestorePoint to = points.resolve(source.build());
+        ExportState.Builder state =
+                ExportState.newBuilder()
+                        .setRequest(request)
+                        .setTo(to)
+                        .setToMillis(Versions.millis(to.getVersion()) + exclusion);
         if (request.hasFromMillis()) {
-            if (request.getFromMillis() >= state.getToMillis()) { throw new RequestFailedException(ErrorCode.INVALID_RESTORE_TIME, "ExportFromTime is %s; it must be before ExportToTime, %s".formatted(Instant.ofEpochMilli(request.getFromMillis()), Instant.ofEpochMilli(state.getToMillis()))); }
-            state.setFrom(points.resolve(source.setTableId(to.getTable().getId()).setTimeMs(request.getFromMillis() - 1).build(), caller));
+            if (request.getFromMillis() >= state.getToMillis()) {
+                throw new RequestFailedException(
+                        ErrorCode.INVALID_RESTORE_TIME,
+                        "ExportFromTime is %s; it must be before ExportToTime, %s"
+                                .formatted(
+                                        Instant.ofEpochMilli(request.getFromMillis()),
+                                        Instant.ofEpochMilli(state.getToMillis())));
+            }
+            state.setFrom(
+                    points.resolve(
+                            source.setTableId(to.getTable().getId())
+                                    .setTimeMs(request.getFromMillis() - 1)
+                                    .build()));
+            points.checkContinuous(state.getFrom(), to);
         }
         return state.build();
     }
@@ -82,12 +121,30 @@ public final class Transfers {
     public Job startImport(ImportRequest request, Caller caller) {
         check(request, request.getBucket(), caller);
         ObjectKeys.checkPrefix(request.getPrefix());
-        return imports().start(request.getClientToken(), job -> job.state(ImportState.parser()).getRequest().equals(request),
-            id -> ImportState.newBuilder().setRequest(request).setTableId(tables.create(request.getTable(), ManagedState.NONE.withFill(id), caller).id()).build());
+        return imports()
+                .start(
+                        request.getClientToken(),
+                        job -> job.state(ImportState.parser()).getRequest().equals(request),
+                        id ->
+                                ImportState.newBuilder()
+                                        .setRequest(request)
+                                        .setTableId(
+                                                tables.create(
+                                                                request.getTable(),
+                                                                ManagedState.NONE.withFill(id),
+                                                                caller)
+                                                        .id())
+                                        .build());
     }
 
     private void check(Message request, String bucket, Caller caller) {
-        if (request.getSerializedSize() > REQUEST_BYTES_MAX) { throw new InvalidArgumentException("the parameters take " + request.getSerializedSize() + " bytes; the limit is " + REQUEST_BYTES_MAX); }
+        if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
+            throw new InvalidArgumentException(
+                    "the parameters take "
+                            + request.getSerializedSize()
+                            + " bytes; the limit is "
+                            + REQUEST_BYTES_MAX);
+        }
         var _ = archives.get(bucket);
         tables.requireLevel(caller);
     }
@@ -95,7 +152,9 @@ public final class Transfers {
     /// Returns the job's error if a failure of the store ends it, and otherwise throws for a retry.
     static String permanent(IOException failure, Job job) throws IOException {
         boolean isDenied = failure instanceof AccessDeniedException;
-        if (!isDenied && job.stored().getFailedAttempts() < FAILED_ATTEMPTS_MAX) { throw failure; }
+        if (!isDenied && job.stored().getFailedAttempts() < FAILED_ATTEMPTS_MAX) {
+            throw failure;
+        }
         return (isDenied ? "S3AccessDenied: " : "S3Unavailable: ") + failure.getMessage();
     }
 }

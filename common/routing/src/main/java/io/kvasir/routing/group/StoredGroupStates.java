@@ -4,8 +4,6 @@ import static io.kvasir.routing.SystemTables.isApplied;
 import static io.kvasir.routing.SystemTables.items;
 import static io.kvasir.routing.SystemTables.onceIf;
 
-import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.BoolValue;
 import io.kvasir.model.item.AttributeValue.MapValue;
@@ -22,7 +20,6 @@ import io.kvasir.routing.SystemTables;
 import io.kvasir.routing.TableAdmin;
 import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.EncodedItem;
-import io.kvasir.routing.request.Page;
 import io.kvasir.routing.request.PageOptions;
 import io.kvasir.routing.request.PutItem;
 import io.kvasir.routing.request.Query;
@@ -45,8 +42,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A group state store in the ordinary table `kvasir.groups`, which is created when the first group
@@ -67,8 +62,6 @@ final class StoredGroupStates implements GroupStates {
     private static final String ENDED = "ended";
     private static final String LEASE = "lease";
     private static final String LEASED_UNTIL = "leasedUntil";
-
-    
 
     private final DataPlane data;
     private final TableAdmin tables;
@@ -139,8 +132,6 @@ final class StoredGroupStates implements GroupStates {
         return items(after -> data.query(query(group, prefix, after), caller));
     }
 
-    
-
     private static Query query(GroupName group, String prefix, Optional<Item> after) {
         Substitutions names =
                 new Substitutions(
@@ -180,16 +171,16 @@ final class StoredGroupStates implements GroupStates {
         start.forEach(
                 (shard, position) -> positions.put(shard, AttributeValue.of(position.version())));
         Item item = key(reader, START).with(POSITIONS, new MapValue(positions));
-        isApplied(data.put(
-                            new PutItem(
-                                    TABLE,
-                                    EncodedItem.of(item),
-                                    onceIf(
-                                            "attribute_not_exists(#entry)",
-                                            Map.of("#entry", ENTRY),
-                                            Map.of())),
-                            caller));
-        
+        isApplied(
+                data.put(
+                        new PutItem(
+                                TABLE,
+                                EncodedItem.of(item),
+                                onceIf(
+                                        "attribute_not_exists(#entry)",
+                                        Map.of("#entry", ENTRY),
+                                        Map.of())),
+                        caller));
     }
 
     @Override
@@ -264,17 +255,15 @@ final class StoredGroupStates implements GroupStates {
             condition = "#lease = :seen";
             values.put(":seen", AttributeValue.of(seen));
         }
-        return isApplied(data.update(
-                            new UpdateItem(
-                                    TABLE,
-                                    key(reader, SHARD + shard),
-                                    update.toString(),
-                                    onceIf(condition, names, values)),
-                            caller));
-            
+        return isApplied(
+                data.update(
+                        new UpdateItem(
+                                TABLE,
+                                key(reader, SHARD + shard),
+                                update.toString(),
+                                onceIf(condition, names, values)),
+                        caller));
     }
-
-    
 
     private static Item key(Reader reader, String entry) {
         return Item.of(GROUP, AttributeValue.of(reader.group().key()))

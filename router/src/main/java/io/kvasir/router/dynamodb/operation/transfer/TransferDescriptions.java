@@ -29,34 +29,74 @@ final class TransferDescriptions {
         ExportState state = job.state(ExportState.parser());
         ExportRequest request = state.getRequest();
         ExportLayout layout = new ExportLayout(TransferRecords.publicId(job), request);
-        ObjectNode export = outcome(job, "ExportStatus", List.of()).put("ExportArn", layout.arn()).put("TableArn", request.getTableArn()).put("TableId", state.getTo().getTable().getId()).put("ClientToken", request.getClientToken()).put("S3Bucket", request.getBucket()).put("S3SseAlgorithm", "AES256").put("ExportFormat", "DYNAMODB_JSON").put("ExportType", layout.type()).put("ItemCount", state.getItems()).put("BilledSizeBytes", state.getItemBytes());
-        if (!request.getPrefix().isEmpty()) { export.put("S3Prefix", request.getPrefix()); }
-        if (!request.getBucketOwner().isEmpty()) { export.put("S3BucketOwner", request.getBucketOwner()); }
+        ObjectNode export =
+                outcome(job, "ExportStatus", List.of())
+                        .put("ExportArn", layout.arn())
+                        .put("TableArn", request.getTableArn())
+                        .put("TableId", state.getTo().getTable().getId())
+                        .put("ClientToken", request.getClientToken())
+                        .put("S3Bucket", request.getBucket())
+                        .put("S3SseAlgorithm", "AES256")
+                        .put("ExportFormat", "DYNAMODB_JSON")
+                        .put("ExportType", layout.type())
+                        .put("ItemCount", state.getItems())
+                        .put("BilledSizeBytes", state.getItemBytes());
+        if (!request.getPrefix().isEmpty()) {
+            export.put("S3Prefix", request.getPrefix());
+        }
+        if (!request.getBucketOwner().isEmpty()) {
+            export.put("S3BucketOwner", request.getBucketOwner());
+        }
         if (request.hasFromMillis()) {
-            export.putObject("IncrementalExportSpecification").put("ExportFromTime", seconds(request.getFromMillis())).put("ExportToTime", seconds(state.getToMillis())).put("ExportViewType", request.getView());
-        } else { export.put("ExportTime", seconds(state.getToMillis())); }
+            export.putObject("IncrementalExportSpecification")
+                    .put("ExportFromTime", seconds(request.getFromMillis()))
+                    .put("ExportToTime", seconds(state.getToMillis()))
+                    .put("ExportViewType", request.getView());
+        } else {
+            export.put("ExportTime", seconds(state.getToMillis()));
+        }
         return state.getComplete() ? export.put("ExportManifest", layout.summaryKey()) : export;
     }
 
     static ObjectNode ofImport(Job job, TableArn arn) {
         ImportState state = job.state(ImportState.parser());
         String table = arn.of(state.getRequest().getTable().getTable());
-        ObjectNode description = outcome(job, "ImportStatus", state.getErrorSamplesList()).put("ImportArn", table + "/import/" + TransferRecords.publicId(job)).put("TableArn", table).put("TableId", state.getTableId()).put("InputCompressionType", state.getRequest().getCompression()).put("ProcessedSizeBytes", job.done()).put("ProcessedItemCount", state.getImported() + state.getErrors()).put("ImportedItemCount", state.getImported()).put("ErrorCount", state.getErrors());
-        try { return description.setAll((ObjectNode) JSON.readTree(state.getRequest().getParametersJson())); }
-        catch (JsonProcessingException e) { throw new UncheckedIOException(e); }
+        ObjectNode description =
+                outcome(job, "ImportStatus", state.getErrorSamplesList())
+                        .put("ImportArn", table + "/import/" + TransferRecords.publicId(job))
+                        .put("TableArn", table)
+                        .put("TableId", state.getTableId())
+                        .put("InputCompressionType", state.getRequest().getCompression())
+                        .put("ProcessedSizeBytes", job.done())
+                        .put("ProcessedItemCount", state.getImported() + state.getErrors())
+                        .put("ImportedItemCount", state.getImported())
+                        .put("ErrorCount", state.getErrors());
+        try {
+            return description.setAll(
+                    (ObjectNode) JSON.readTree(state.getRequest().getParametersJson()));
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// @param details stand in for DynamoDB's CloudWatch log
     private static ObjectNode outcome(Job job, String status, List<String> details) {
-        ObjectNode outcome = JSON.createObjectNode().put("StartTime", seconds(job.created().toEpochMilli()));
+        ObjectNode outcome =
+                JSON.createObjectNode().put("StartTime", seconds(job.created().toEpochMilli()));
         if (job.status() == Job.Status.RUNNING) {
             outcome.put(status, "IN_PROGRESS");
-            return job.error().isEmpty() ? outcome : outcome.put("FailureMessage", "Retrying: " + job.error());
+            return job.error().isEmpty()
+                    ? outcome
+                    : outcome.put("FailureMessage", "Retrying: " + job.error());
         }
         outcome.put("EndTime", seconds(job.updated().toEpochMilli()));
-        if (job.status() == Job.Status.SUCCEEDED) { return outcome.put(status, "COMPLETED"); }
+        if (job.status() == Job.Status.SUCCEEDED) {
+            return outcome.put(status, "COMPLETED");
+        }
         String[] error = job.error().split(": ", 2);
-        return outcome.put(status, error[0].equals(Transfers.CANCELLED) ? "CANCELLED" : "FAILED").put("FailureCode", error[0]).put("FailureMessage", (error[1] + "\n" + String.join("\n", details)).strip());
+        return outcome.put(status, error[0].equals(Transfers.CANCELLED) ? "CANCELLED" : "FAILED")
+                .put("FailureCode", error[0])
+                .put("FailureMessage", (error[1] + "\n" + String.join("\n", details)).strip());
     }
 
     /// Converts a parsed request back to JSON, with its members in a fixed order.
@@ -64,13 +104,20 @@ final class TransferDescriptions {
         return switch (value) {
             case Structure structure -> {
                 ObjectNode object = JSON.createObjectNode();
-                for (Shape.Member member : structure.shape().members()) { Optional.ofNullable(structure.get(member.name())).ifPresent(each -> object.set(member.name(), json(each))); }
+                for (Shape.Member member : structure.shape().members()) {
+                    Optional.ofNullable(structure.get(member.name()))
+                            .ifPresent(each -> object.set(member.name(), json(each)));
+                }
                 yield object;
             }
-            case List<?> list -> JSON.createArrayNode().addAll(list.stream().map(TransferDescriptions::json).toList());
+            case List<?> list ->
+                    JSON.createArrayNode()
+                            .addAll(list.stream().map(TransferDescriptions::json).toList());
             default -> JSON.valueToTree(value);
         };
     }
 
-    private static BigDecimal seconds(long millis) { return BigDecimal.valueOf(millis, 3); }
+    private static BigDecimal seconds(long millis) {
+        return BigDecimal.valueOf(millis, 3);
+    }
 }

@@ -21,6 +21,7 @@ import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.SimpleOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
+import io.kvasir.router.dynamodb.operation.table.CreateTableOperation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.routing.Caller;
 import java.util.List;
@@ -28,8 +29,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,13 +41,21 @@ public final class TransferOperations {
     /// Some SDKs require a page token of 112 hexadecimal digits.
     private static final String TOKEN_PADDING = "0".repeat(90);
 
-    private static final Pattern PAGE_TOKEN = Pattern.compile("([0-9]{14})([0-9a-f]{8})" + TOKEN_PADDING);
+    private static final Pattern PAGE_TOKEN =
+            Pattern.compile("([0-9]{14})([0-9a-f]{8})" + TOKEN_PADDING);
     private static final double SECONDS_MAX = 4_102_444_800.0;
 
     /// The differences between exports and imports.
     ///
     /// @param summary the members of a description that a list includes
-    private record Kind(String name, TransferRecords records, Function<Job, ObjectNode> description, String descriptionMember, DynamoDbErrorType notFound, DynamoDbErrorType conflict, List<String> summary) {}
+    private record Kind(
+            String name,
+            TransferRecords records,
+            Function<Job, ObjectNode> description,
+            String descriptionMember,
+            DynamoDbErrorType notFound,
+            DynamoDbErrorType conflict,
+            List<String> summary) {}
 
     private final Core core;
     private final TableArn arn;
@@ -55,49 +64,120 @@ public final class TransferOperations {
     private final Kind imports;
 
     public TransferOperations(Core core, TableArn arn, Transfers transfers) {
-        this.core = core; this.arn = arn; this.transfers = transfers;
-        this.exports = new Kind("Export", transfers.exports(), TransferDescriptions::ofExport, "ExportDescription", DynamoDbErrorType.EXPORT_NOT_FOUND, DynamoDbErrorType.EXPORT_CONFLICT, List.of("ExportArn", "ExportStatus", "ExportType"));
-        this.imports = new Kind("Import", transfers.imports(), job -> TransferDescriptions.ofImport(job, arn), "ImportTableDescription", DynamoDbErrorType.IMPORT_NOT_FOUND, DynamoDbErrorType.IMPORT_CONFLICT, List.of("ImportArn", "ImportStatus", "TableArn", "S3BucketSource", "InputFormat", "StartTime", "EndTime"));
+        this.core = core;
+        this.arn = arn;
+        this.transfers = transfers;
+        this.exports =
+                new Kind(
+                        "Export",
+                        transfers.exports(),
+                        TransferDescriptions::ofExport,
+                        "ExportDescription",
+                        DynamoDbErrorType.EXPORT_NOT_FOUND,
+                        DynamoDbErrorType.EXPORT_CONFLICT,
+                        List.of("ExportArn", "ExportStatus", "ExportType"));
+        this.imports =
+                new Kind(
+                        "Import",
+                        transfers.imports(),
+                        job -> TransferDescriptions.ofImport(job, arn),
+                        "ImportTableDescription",
+                        DynamoDbErrorType.IMPORT_NOT_FOUND,
+                        DynamoDbErrorType.IMPORT_CONFLICT,
+                        List.of(
+                                "ImportArn",
+                                "ImportStatus",
+                                "TableArn",
+                                "S3BucketSource",
+                                "InputFormat",
+                                "StartTime",
+                                "EndTime"));
     }
 
     public List<Operation> all() {
         return List.of(
-            operation(TransferShapes.EXPORT, exports, (request, by) -> reply(exports, transfers.startExport(exportRequest(request), by))),
-            operation(TransferShapes.IMPORT, imports, (request, by) -> reply(imports, transfers.startImport(importRequest(request), by))),
-            operation(TransferShapes.DESCRIBE_EXPORT, exports, (request, _) -> describe(exports, request)),
-            operation(TransferShapes.DESCRIBE_IMPORT, imports, (request, _) -> describe(imports, request)),
-            operation(TransferShapes.LIST_EXPORTS, exports, (request, _) -> list(exports, request, "MaxResults", "ExportSummaries")),
-            operation(TransferShapes.LIST_IMPORTS, imports, (request, _) -> list(imports, request, "PageSize", "ImportSummaryList")));
+                operation(
+                        TransferShapes.EXPORT,
+                        exports,
+                        (request, by) ->
+                                reply(exports, transfers.startExport(exportRequest(request), by))),
+                operation(
+                        TransferShapes.IMPORT,
+                        imports,
+                        (request, by) ->
+                                reply(imports, transfers.startImport(importRequest(request), by))),
+                operation(
+                        TransferShapes.DESCRIBE_EXPORT,
+                        exports,
+                        (request, _) -> describe(exports, request)),
+                operation(
+                        TransferShapes.DESCRIBE_IMPORT,
+                        imports,
+                        (request, _) -> describe(imports, request)),
+                operation(
+                        TransferShapes.LIST_EXPORTS,
+                        exports,
+                        (request, _) -> list(exports, request, "MaxResults", "ExportSummaries")),
+                operation(
+                        TransferShapes.LIST_IMPORTS,
+                        imports,
+                        (request, _) -> list(imports, request, "PageSize", "ImportSummaryList")));
     }
 
-    private Operation operation(Shape.Structure input, Kind kind, BiFunction<Structure, Caller, ObjectNode> handler) {
-        return new SimpleOperation(input, (request, call) -> core.await(call, by -> {
-            try { return CompletableFuture.completedFuture(handler.apply(request, by).toString().getBytes(UTF_8)); }
-            catch (RequestFailedException | InvalidArgumentException e) { throw error(kind, Errors.of(e)); }
-        }));
+    private Operation operation(
+            Shape.Structure input, Kind kind, BiFunction<Structure, Caller, ObjectNode> handler) {
+        return new SimpleOperation(
+                input,
+                (request, call) ->
+                        core.await(
+                                call,
+                                by -> {
+                                    try {
+                                        return CompletableFuture.completedFuture(
+                                                handler.apply(request, by)
+                                                        .toString()
+                                                        .getBytes(UTF_8));
+                                    } catch (RequestFailedException | InvalidArgumentException e) {
+                                        throw error(kind, Errors.of(e));
+                                    }
+                                }));
     }
 
     private static RuntimeException error(Kind kind, RequestFailure failure) {
-        DynamoDbErrorType type = switch (failure.code()) {
-            case TOKEN_MISMATCH -> kind.conflict;
-            case INVALID_RESTORE_TIME -> DynamoDbErrorType.INVALID_EXPORT_TIME;
-            case TABLE_NOT_FOUND -> DynamoDbErrorType.TABLE_NOT_FOUND;
-            case PRECONDITION_FAILED -> DynamoDbErrorType.VALIDATION;
-            default -> null;
-        };
+        DynamoDbErrorType type =
+                switch (failure.code()) {
+                    case TOKEN_MISMATCH -> kind.conflict;
+                    case INVALID_RESTORE_TIME -> DynamoDbErrorType.INVALID_EXPORT_TIME;
+                    case TABLE_NOT_FOUND -> DynamoDbErrorType.TABLE_NOT_FOUND;
+                    case PRECONDITION_FAILED -> DynamoDbErrorType.VALIDATION;
+                    default -> null;
+                };
         return type == null ? failure.toException() : DynamoDbException.of(type, failure.message());
     }
 
     private ExportRequest exportRequest(Structure request) {
         require(!"ION".equals(request.text("ExportFormat")), NO_ION);
-        require(!"KMS".equals(request.text("S3SseAlgorithm")) && !request.has("S3SseKmsKeyId"), "S3SseAlgorithm KMS and S3SseKmsKeyId are not supported; set the bucket's default encryption instead");
+        require(
+                !"KMS".equals(request.text("S3SseAlgorithm")) && !request.has("S3SseKmsKeyId"),
+                "S3SseAlgorithm KMS and S3SseKmsKeyId are not supported; set the bucket's default encryption instead");
         String table = Core.name(request.text("TableArn", "")).value();
-        ExportRequest.Builder export = ExportRequest.newBuilder().setClientToken(token(request)).setTable(table).setTableArn(arn.of(table)).setBucket(request.text("S3Bucket", "")).setBucketOwner(request.text("S3BucketOwner", "")).setPrefix(request.text("S3Prefix", ""));
+        ExportRequest.Builder export =
+                ExportRequest.newBuilder()
+                        .setClientToken(token(request))
+                        .setTable(table)
+                        .setTableArn(arn.of(table))
+                        .setBucket(request.text("S3Bucket", ""))
+                        .setBucketOwner(request.text("S3BucketOwner", ""))
+                        .setPrefix(request.text("S3Prefix", ""));
         Structure increment = request.structure("IncrementalExportSpecification");
-        require("INCREMENTAL_EXPORT".equals(request.text("ExportType")) == (increment != null), "ExportType INCREMENTAL_EXPORT and IncrementalExportSpecification require each other");
+        require(
+                "INCREMENTAL_EXPORT".equals(request.text("ExportType")) == (increment != null),
+                "ExportType INCREMENTAL_EXPORT and IncrementalExportSpecification require each other");
         millis(request, "ExportTime").ifPresent(export::setToMillis);
         if (increment != null) {
-            require(increment.has("ExportFromTime") && !request.has("ExportTime"), "An incremental export requires ExportFromTime, and takes ExportToTime instead of ExportTime");
+            require(
+                    increment.has("ExportFromTime") && !request.has("ExportTime"),
+                    "An incremental export requires ExportFromTime, and takes ExportToTime instead of ExportTime");
             millis(increment, "ExportFromTime").ifPresent(export::setFromMillis);
             millis(increment, "ExportToTime").ifPresent(export::setToMillis);
             export.setView(increment.text("ExportViewType", "NEW_AND_OLD_IMAGES"));
@@ -110,8 +190,18 @@ public final class TransferOperations {
         require(!format.equals("ION"), NO_ION);
         Structure source = Objects.requireNonNull(request.structure("S3BucketSource"));
         Structure table = Objects.requireNonNull(request.structure("TableCreationParameters"));
-        ImportRequest.Builder result = ImportRequest.newBuilder().setClientToken(token(request)).setTable(CreateTableOperation.definition(table)).setBucket(source.text("S3Bucket", "")).setPrefix(source.text("S3KeyPrefix", "")).setFormat(format).setCompression(request.text("InputCompressionType", "NONE")).setParametersJson(TransferDescriptions.json(request).toString());
-        for (Structure key : table.structures("AttributeDefinitions")) { result.putKeyTypes(key.text("AttributeName", ""), key.text("AttributeType", "")); }
+        ImportRequest.Builder result =
+                ImportRequest.newBuilder()
+                        .setClientToken(token(request))
+                        .setTable(CreateTableOperation.definition(table))
+                        .setBucket(source.text("S3Bucket", ""))
+                        .setPrefix(source.text("S3KeyPrefix", ""))
+                        .setFormat(format)
+                        .setCompression(request.text("InputCompressionType", "NONE"))
+                        .setParametersJson(TransferDescriptions.json(request).toString());
+        for (Structure key : table.structures("AttributeDefinitions")) {
+            result.putKeyTypes(key.text("AttributeName", ""), key.text("AttributeType", ""));
+        }
         Structure options = request.structure("InputFormatOptions");
         Structure csv = options == null ? null : options.structure("Csv");
         if (csv != null) {
@@ -125,36 +215,63 @@ public final class TransferOperations {
     private static ObjectNode describe(Kind kind, Structure request) {
         String member = kind.name + "Arn";
         String wanted = request.text(member, "");
-        return kind.records.find(wanted.substring(wanted.lastIndexOf('/') + 1)).map(job -> reply(kind, job)).filter(reply -> reply.findPath(member).asText().equals(wanted)).orElseThrow(() -> DynamoDbException.of(kind.notFound, kind.name + " not found: " + wanted));
+        return kind.records
+                .find(wanted.substring(wanted.lastIndexOf('/') + 1))
+                .map(job -> reply(kind, job))
+                .filter(reply -> reply.findPath(member).asText().equals(wanted))
+                .orElseThrow(() ->
+                        DynamoDbException.of(kind.notFound, kind.name + " not found: " + wanted));
     }
 
-    private static ObjectNode list(Kind kind, Structure request, String limitMember, String listMember) {
-        String table = request.has("TableArn") ? ":table/" + Core.name(request.text("TableArn", "")) : "";
-        long limit = Objects.requireNonNullElse(request.whole(limitMember), (long) TransferShapes.PAGE_MAX);
-        Matcher token = PAGE_TOKEN.matcher(request.text("NextToken", "9".repeat(22) + TOKEN_PADDING));
+    private static ObjectNode list(
+            Kind kind, Structure request, String limitMember, String listMember) {
+        String table =
+                request.has("TableArn") ? ":table/" + Core.name(request.text("TableArn", "")) : "";
+        long limit =
+                Objects.requireNonNullElse(
+                        request.whole(limitMember), (long) TransferShapes.PAGE_MAX);
+        Matcher token =
+                PAGE_TOKEN.matcher(request.text("NextToken", "9".repeat(22) + TOKEN_PADDING));
         require(token.matches(), "NextToken is not from an earlier response");
         ObjectNode reply = JsonNodeFactory.instance.objectNode();
         ArrayNode summaries = reply.putArray(listMember);
         for (Job job : kind.records.newestFirst()) {
             String id = TransferRecords.publicId(job);
             ObjectNode description = kind.description.apply(job);
-            if (id.compareTo(token.group(1) + "-" + token.group(2)) <= 0 && description.path("TableArn").asText().endsWith(table)) {
-                if (summaries.size() == limit) { return reply.put("NextToken", id.replace("-", "") + TOKEN_PADDING); }
+            if (id.compareTo(token.group(1) + "-" + token.group(2)) <= 0
+                    && description.path("TableArn").asText().endsWith(table)) {
+                if (summaries.size() == limit) {
+                    return reply.put("NextToken", id.replace("-", "") + TOKEN_PADDING);
+                }
                 summaries.add(description.retain(kind.summary));
             }
         }
         return reply;
     }
 
-    private static ObjectNode reply(Kind kind, Job job) { return JsonNodeFactory.instance.objectNode().set(kind.descriptionMember, kind.description.apply(job)); }
+    private static ObjectNode reply(Kind kind, Job job) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .set(kind.descriptionMember, kind.description.apply(job));
+    }
 
-    private static String token(Structure request) { return request.text("ClientToken", UUID.randomUUID().toString()); }
+    private static String token(Structure request) {
+        return request.text("ClientToken", UUID.randomUUID().toString());
+    }
 
     private static Optional<Long> millis(Structure request, String member) {
         Double seconds = request.fraction(member);
-        if (seconds != null && !(seconds > 0 && seconds < SECONDS_MAX)) { throw DynamoDbException.of(DynamoDbErrorType.INVALID_EXPORT_TIME, member + " is " + seconds + "; it must be a past time in epoch seconds"); }
+        if (seconds != null && !(seconds > 0 && seconds < SECONDS_MAX)) {
+            throw DynamoDbException.of(
+                    DynamoDbErrorType.INVALID_EXPORT_TIME,
+                    member + " is " + seconds + "; it must be a past time in epoch seconds");
+        }
         return Optional.ofNullable(seconds).map(time -> Math.round(time * 1000));
     }
 
-    private static void require(boolean condition, String message) { if (!condition) { throw DynamoDbException.validation(message); } }
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw DynamoDbException.validation(message);
+        }
+    }
 }

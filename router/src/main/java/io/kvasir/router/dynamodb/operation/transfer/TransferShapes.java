@@ -20,18 +20,68 @@ final class TransferShapes {
     private static final Shape OWNER = text().matching("[0-9]{12}");
     private static final Shape PREFIX = text().lengths(0, 1024);
 
-    private static final Shape INCREMENT = structure("IncrementalExportSpecification").with("ExportFromTime", TIME).with("ExportToTime", TIME).with("ExportViewType", oneOf("NEW_IMAGE", "NEW_AND_OLD_IMAGES"));
-    private static final Shape SOURCE = structure("S3BucketSource").with("S3BucketOwner", OWNER).require("S3Bucket", BUCKET).with("S3KeyPrefix", PREFIX);
-    private static final Shape CSV = structure("CsvOptions").with("Delimiter", text().lengths(1, 1).matching("[,;:|\\t ]")).with("HeaderList", listOf(text().lengths(1, 65536), 1, 255));
-    private static final Shape NEW_TABLE = structure("TableCreationParameters").require("TableName", Shapes.NEW_TABLE).require("AttributeDefinitions", Shapes.ATTRIBUTE_DEFINITIONS).require("KeySchema", Shapes.KEY_SCHEMA).with("BillingMode", Shapes.BILLING_MODE).with("ProvisionedThroughput", Shapes.PROVISIONED_THROUGHPUT).with("OnDemandThroughput", Shapes.ON_DEMAND_THROUGHPUT).with("SSESpecification", Shapes.SSE_SPECIFICATION).with("GlobalSecondaryIndexes", Shapes.GLOBAL_INDEXES).with("VectorIndexes", listOf(structure("VectorIndex")));
+    private static final Shape INCREMENT =
+            structure("IncrementalExportSpecification")
+                    .with("ExportFromTime", TIME)
+                    .with("ExportToTime", TIME)
+                    .with("ExportViewType", oneOf("NEW_IMAGE", "NEW_AND_OLD_IMAGES"));
+    private static final Shape SOURCE =
+            structure("S3BucketSource")
+                    .with("S3BucketOwner", OWNER)
+                    .require("S3Bucket", BUCKET)
+                    .with("S3KeyPrefix", PREFIX);
+    private static final Shape CSV =
+            structure("CsvOptions")
+                    .with("Delimiter", text().lengths(1, 1).matching("[,;:|\\t ]"))
+                    .with("HeaderList", listOf(text().lengths(1, 65536), 1, 255));
+    private static final Shape NEW_TABLE =
+            structure("TableCreationParameters")
+                    .require("TableName", Shapes.NEW_TABLE)
+                    .require("AttributeDefinitions", Shapes.ATTRIBUTE_DEFINITIONS)
+                    .require("KeySchema", Shapes.KEY_SCHEMA)
+                    .with("BillingMode", Shapes.BILLING_MODE)
+                    .with("ProvisionedThroughput", Shapes.PROVISIONED_THROUGHPUT)
+                    .with("OnDemandThroughput", Shapes.ON_DEMAND_THROUGHPUT)
+                    .with("SSESpecification", Shapes.SSE_SPECIFICATION)
+                    .with("GlobalSecondaryIndexes", Shapes.GLOBAL_INDEXES)
+                    .with("VectorIndexes", listOf(structure("VectorIndex")));
 
-    static final Shape.Structure EXPORT = structure("ExportTableToPointInTimeInput").require("TableArn", Shapes.TABLE).with("ExportTime", TIME).with("ClientToken", TOKEN).require("S3Bucket", BUCKET).with("S3BucketOwner", OWNER).with("S3Prefix", PREFIX).with("S3SseAlgorithm", oneOf("AES256", "KMS")).with("S3SseKmsKeyId", text().lengths(1, 2048)).with("ExportFormat", oneOf("DYNAMODB_JSON", "ION")).with("ExportType", oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT")).with("IncrementalExportSpecification", INCREMENT);
-    static final Shape.Structure DESCRIBE_EXPORT = structure("DescribeExportInput").require("ExportArn", ARN);
-    static final Shape.Structure LIST_EXPORTS = structure("ListExportsInput").with("TableArn", Shapes.TABLE).with("MaxResults", integer(1, PAGE_MAX)).with("NextToken", text());
+    static final Shape.Structure EXPORT =
+            structure("ExportTableToPointInTimeInput")
+                    .require("TableArn", Shapes.TABLE)
+                    .with("ExportTime", TIME)
+                    .with("ClientToken", TOKEN)
+                    .require("S3Bucket", BUCKET)
+                    .with("S3BucketOwner", OWNER)
+                    .with("S3Prefix", PREFIX)
+                    .with("S3SseAlgorithm", oneOf("AES256", "KMS"))
+                    .with("S3SseKmsKeyId", text().lengths(1, 2048))
+                    .with("ExportFormat", oneOf("DYNAMODB_JSON", "ION"))
+                    .with("ExportType", oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT"))
+                    .with("IncrementalExportSpecification", INCREMENT);
+    static final Shape.Structure DESCRIBE_EXPORT =
+            structure("DescribeExportInput").require("ExportArn", ARN);
+    static final Shape.Structure LIST_EXPORTS =
+            structure("ListExportsInput")
+                    .with("TableArn", Shapes.TABLE)
+                    .with("MaxResults", integer(1, PAGE_MAX))
+                    .with("NextToken", text());
 
-    static final Shape.Structure IMPORT = structure("ImportTableInput").with("ClientToken", TOKEN).require("S3BucketSource", SOURCE).require("InputFormat", oneOf("DYNAMODB_JSON", "ION", "CSV")).with("InputFormatOptions", structure("InputFormatOptions").with("Csv", CSV)).with("InputCompressionType", oneOf("GZIP", "ZSTD", "NONE")).require("TableCreationParameters", NEW_TABLE);
-    static final Shape.Structure DESCRIBE_IMPORT = structure("DescribeImportInput").require("ImportArn", ARN);
-    static final Shape.Structure LIST_IMPORTS = structure("ListImportsInput").with("TableArn", Shapes.TABLE).with("PageSize", integer(1, PAGE_MAX)).with("NextToken", text().lengths(112, 1024));
+    static final Shape.Structure IMPORT =
+            structure("ImportTableInput")
+                    .with("ClientToken", TOKEN)
+                    .require("S3BucketSource", SOURCE)
+                    .require("InputFormat", oneOf("DYNAMODB_JSON", "ION", "CSV"))
+                    .with("InputFormatOptions", structure("InputFormatOptions").with("Csv", CSV))
+                    .with("InputCompressionType", oneOf("GZIP", "ZSTD", "NONE"))
+                    .require("TableCreationParameters", NEW_TABLE);
+    static final Shape.Structure DESCRIBE_IMPORT =
+            structure("DescribeImportInput").require("ImportArn", ARN);
+    static final Shape.Structure LIST_IMPORTS =
+            structure("ListImportsInput")
+                    .with("TableArn", Shapes.TABLE)
+                    .with("PageSize", integer(1, PAGE_MAX))
+                    .with("NextToken", text().lengths(112, 1024));
 
     private TransferShapes() {}
 }
