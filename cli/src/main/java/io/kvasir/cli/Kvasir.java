@@ -49,6 +49,8 @@ import picocli.CommandLine.HelpCommand;
             "2:invalid command or value",
             "3:a write's condition failed, or a transaction was canceled",
             "4:the outcome of a write is unknown: it may have been applied",
+            "5:`cluster health`: the cluster is degraded",
+            "6:`cluster health`: the cluster is unavailable",
         })
 public final class Kvasir {
     static final String NAME = "kvasir";

@@ -47,6 +47,7 @@ public final class EphemeralCluster implements AutoCloseable {
     private final Lifetime lifetime;
     private final String host;
     private final Ports ports;
+    private final Path archive;
 
     /// The ports that a cluster listens on.
     ///
@@ -77,6 +78,13 @@ public final class EphemeralCluster implements AutoCloseable {
             router.put("grpc-port", Integer.toString(grpc));
             router.put("http-port", Integer.toString(http));
             router.put("dynamodb-port", Integer.toString(dynamoDb));
+            return this;
+        }
+
+        /// Sets the location of the archive `local`, as in the router setting `archives`. By
+        /// default it is a directory that is deleted with the data.
+        public Builder archive(String location) {
+            router.put("archives", "local=" + location);
             return this;
         }
 
@@ -143,6 +151,7 @@ public final class EphemeralCluster implements AutoCloseable {
         Closing parts = lifetime.parts;
         Path directory = Files.createTempDirectory("kvasir-ephemeral-");
         parts.add(() -> delete(directory));
+        this.archive = directory.resolve("archive");
         CompletableFuture<Void> library =
                 CompletableFuture.runAsync(NativeLibrary::load, OWN_THREAD);
         parts.add(() -> library.exceptionally(_ -> null).join());
@@ -157,7 +166,7 @@ public final class EphemeralCluster implements AutoCloseable {
                         .exceptionally(_ -> Optional.empty())
                         .join()
                         .ifPresent(StorageNode::close));
-        Router router = parts.add(Router.start(router(options, control)));
+        Router router = parts.add(Router.start(router(options, control, archive)));
         awaitReady(router, started(starting));
         String console = control.adminAddress();
         this.ports =
@@ -194,9 +203,11 @@ public final class EphemeralCluster implements AutoCloseable {
                                 "write-buffer", "48MB")));
     }
 
-    private static RouterConfig router(Builder options, ControlPlane control) {
+    private static RouterConfig router(Builder options, ControlPlane control, Path archive) {
         Map<String, String> values = new HashMap<>(options.router);
         values.put("host", options.host);
+        // Commas separate the entries of the setting.
+        values.putIfAbsent("archives", "local=" + archive.toUri().toString().replace(",", "%2C"));
         values.put("control-planes", control.grpcAddress());
         return RouterConfig.from(settings(values));
     }
@@ -252,6 +263,12 @@ public final class EphemeralCluster implements AutoCloseable {
     /// The URL of the DynamoDB endpoint, which accepts any credentials.
     public URI dynamoDbEndpoint() {
         return URI.create("http://" + host + ":" + ports.dynamoDb());
+    }
+
+    /// The default directory of the archive `local`, for backups, exports and files to import. It
+    /// exists once something is written to it.
+    public Path archive() {
+        return archive;
     }
 
     public Ports ports() {

@@ -1,9 +1,13 @@
 package io.kvasir.cli.dev;
 
+import io.kvasir.cli.local.FolderContent;
 import io.kvasir.cli.local.LocalCluster;
 import io.kvasir.cli.local.LocalLayout;
+import io.kvasir.cli.local.LocalRegions;
 import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.cli.local.TcpProxy;
+import io.kvasir.cli.local.TrialOptions;
 import io.kvasir.cli.server.LibraryLogs;
 import io.kvasir.cli.server.Server;
 import io.kvasir.cli.server.UntilStopped;
@@ -17,7 +21,8 @@ import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
+import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -26,13 +31,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The `dev` command, which runs a whole cluster in this process.
@@ -46,24 +51,16 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 public final class DevCommand implements Callable<Integer> {
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
-    private static final int NODES_DEFAULT = 3;
+
     private static final int REPLICAS_MAX = 3;
     private static final String HOST = "127.0.0.1";
 
     /// Bind addresses that are reachable at `127.0.0.1` but not at `::1`.
     private static final Set<String> IPV4_LOOPBACK = Set.of(HOST, "0.0.0.0");
 
-    private static final int GRPC_PORT_DEFAULT = 7400;
-    private static final double MILLIS_PER_SECOND = 1000;
     private static final int PORT_MAX = 65_535;
     private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(1);
     private static final String LOG_LEVEL = "KVASIR_LOG_LEVEL";
-    private static final List<String> EXAMPLES =
-            List.of(
-                    "table create Music -p Artist -s Song",
-                    "item put Music Artist='Nina Simone' Song=Sinnerman Year=1965",
-                    "item query Music 'Nina Simone'");
 
     private final Screen screen;
 
@@ -141,22 +138,34 @@ public final class DevCommand implements Callable<Integer> {
                     "Throttle requests above a table's provisioned capacity or on-demand maximum, as DynamoDB does.")
     private boolean enforceCapacity;
 
+    @Mixin private TrialOptions trial = new TrialOptions();
+
     public DevCommand(Screen screen) {
         this.screen = screen;
     }
 
     /// A cluster that serves requests.
     ///
+    /// @param regions the ports of each region
+    /// @param folder its directory, if `kvasir link` needs it
     /// @param endpoint the `host:port` at which this machine reaches its gRPC API
     /// @param summary its size and the location of its data
     /// @param stopped the last line of output
     private record Started(
-            AutoCloseable servers, Ports ports, String endpoint, String summary, String stopped) {}
+            AutoCloseable servers,
+            List<Ports> regions,
+            Optional<Path> folder,
+            String endpoint,
+            String summary,
+            String stopped) {}
 
     @Override
     public Integer call() throws Exception {
         Optional<Duration> lag = Optional.ofNullable(indexLag).map(DevCommand::parseLag);
-        Started cluster = ephemeral ? startEphemeral(lag) : startDurable(lag);
+        Path folder = (data == null ? Path.of("data") : data).toAbsolutePath().normalize();
+        trial.validate(ephemeral ? 0 : LocalRegions.open(folder).clusters().size());
+        requireFree("--console-port", trial.requiredConsolePort());
+        Started cluster = ephemeral ? startEphemeral(lag) : startIn(folder, lag);
         Deque<AutoCloseable> running = new ArrayDeque<>(List.of(cluster.servers()));
         AutoCloseable stop =
                 () -> {
@@ -165,18 +174,13 @@ public final class DevCommand implements Callable<Integer> {
                     }
                 };
         try {
-            if (IPV4_LOOPBACK.contains(host)) {
-                Ports ports = cluster.ports();
-                running.push(
-                        Ipv6Loopback.open(
-                                List.of(
-                                        ports.grpc(),
-                                        ports.http(),
-                                        ports.dynamoDb(),
-                                        ports.console()),
-                                screen.err()::println));
+            List<Ports> regions = new ArrayList<>();
+            for (Ports ports : cluster.regions()) {
+                regions.add(publish(ports, trial.preferredConsolePort(regions.size()), running));
             }
-            greet(cluster, sampleData && loadSampleData(cluster.endpoint()));
+            boolean hasSampleData = sampleData && loadSampleData(cluster.endpoint());
+            new Greeting(cluster.summary(), regions, cluster.folder(), hasSampleData)
+                    .print(screen.out());
         } catch (IOException | RuntimeException e) {
             stop.close();
             throw e;
@@ -193,13 +197,39 @@ public final class DevCommand implements Callable<Integer> {
         return 0;
     }
 
+    /// Forwards the console's fixed port, and all ports on `::1`. A proxy binds last and can fall
+    /// back, so concurrent starts do not fail over that port.
+    private Ports publish(Ports ports, int consolePort, Deque<AutoCloseable> running)
+            throws IOException {
+        int console = ports.console();
+        if (consolePort != 0 && consolePort != console) {
+            try {
+                running.push(
+                        TcpProxy.open(
+                                new InetSocketAddress(
+                                        IPV4_LOOPBACK.contains(host) ? host : HOST, consolePort),
+                                new InetSocketAddress(HOST, console)));
+                console = consolePort;
+            } catch (BindException taken) {
+                // The greeting has the control plane's own port instead.
+            }
+        }
+        if (IPV4_LOOPBACK.contains(host)) {
+            running.push(
+                    Ipv6Loopback.open(
+                            List.of(ports.grpc(), ports.http(), ports.dynamoDb(), console),
+                            screen.err()::println));
+        }
+        return new Ports(ports.grpc(), ports.http(), ports.dynamoDb(), console);
+    }
+
     private static Duration parseLag(String text) {
         return Settings.load(Optional.empty(), Map.of(), Map.of("index-lag", text))
                 .duration(
                         "index-lag", Duration.ZERO, Duration.ZERO, EphemeralCluster.INDEX_LAG_MAX);
     }
 
-    private Started startEphemeral(Optional<Duration> lag) {
+    private Started startEphemeral(Optional<Duration> lag) throws IOException {
         if (data != null) {
             throw new InvalidArgumentException(
                     "--ephemeral keeps no data, so it cannot be combined with --data");
@@ -211,6 +241,9 @@ public final class DevCommand implements Callable<Integer> {
         requireFree("--grpc-port", grpcPort);
         requireFree("--http-port", httpPort);
         requireFree("--dynamodb-port", dynamodbPort);
+        if (trial.hasSeveralRegions()) {
+            return startTemporary(lag);
+        }
         // There is no log file. Must be set before the first logger is created.
         System.setProperty(LOG_LEVEL, System.getenv().getOrDefault(LOG_LEVEL, "WARN"));
         LibraryLogs.join();
@@ -218,10 +251,12 @@ public final class DevCommand implements Callable<Integer> {
         EphemeralCluster.Builder options =
                 EphemeralCluster.builder().host(host).ports(grpcPort, httpPort, dynamodbPort);
         lag.ifPresent(options::indexLag);
+        trial.archive().ifPresent(options::archive);
         EphemeralCluster cluster = options.start();
         return new Started(
                 cluster,
-                cluster.ports(),
+                List.of(cluster.ports()),
+                Optional.empty(),
                 cluster.grpcEndpoint(),
                 "1 storage node, replication 1, data is deleted on exit",
                 "stopped; the data is deleted");
@@ -242,8 +277,30 @@ public final class DevCommand implements Callable<Integer> {
         }
     }
 
-    private Started startDurable(Optional<Duration> lag) throws IOException {
-        Path folder = (data == null ? Path.of("data") : data).toAbsolutePath().normalize();
+    /// Links need settings files and stable ports, so regions run in a temporary directory.
+    private Started startTemporary(Optional<Duration> lag) throws IOException {
+        Path folder = FolderContent.newFolder(null, "kvasir-ephemeral");
+        try {
+            Started started = startIn(folder, lag);
+            AutoCloseable stop =
+                    () -> {
+                        started.servers().close();
+                        FolderContent.delete(folder);
+                    };
+            return new Started(
+                    stop,
+                    started.regions(),
+                    Optional.of(folder),
+                    started.endpoint(),
+                    started.summary() + " until exit",
+                    "stopped; the data is deleted");
+        } catch (IOException | RuntimeException e) {
+            FolderContent.delete(folder);
+            throw e;
+        }
+    }
+
+    private Started startIn(Path folder, Optional<Duration> lag) throws IOException {
         Files.createDirectories(folder);
         // Must be set before the first logger is created.
         System.setProperty("kvasir.log.file", folder.resolve("kvasir.log").toString());
@@ -251,48 +308,56 @@ public final class DevCommand implements Callable<Integer> {
         LibraryLogs.join();
         ProcessEnd.watchThreads();
         FolderLock lock = FolderLock.take(folder);
-        LocalCluster cluster = cluster(folder);
-        // Written on every start, so that a later start without --host binds to loopback again.
-        cluster.servers(Role.ROUTER).getFirst().change("host", host);
-        cluster.servers(Role.CONTROL_PLANE)
-                .forEach(each ->
-                        each.change(
-                                "enforce-capacity",
-                                enforceCapacity ? Optional.of("all") : Optional.empty()));
-        cluster.requireFreePorts();
+        LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
+        LocalCluster first = cluster(folder, ports);
+        LocalRegions regions = trial.prepare(folder, ports);
+        for (LocalCluster cluster : regions.clusters().values()) {
+            // Written on every start, so that a later start without --host binds to loopback again.
+            cluster.servers(Role.ROUTER).getFirst().change("host", host);
+            cluster.servers(Role.CONTROL_PLANE)
+                    .forEach(each ->
+                            each.change(
+                                    "enforce-capacity",
+                                    enforceCapacity ? Optional.of("all") : Optional.empty()));
+            cluster.requireFreePorts();
+        }
         StorageNode.Hooks hooks = StorageNode.Hooks.withIndexLag(lag.orElse(Duration.ZERO));
-        RunningCluster running =
-                RunningCluster.start(
-                        cluster,
+        RunningRegions running =
+                RunningRegions.start(
+                        regions,
                         lock,
                         Server.node(
                                 config -> StorageNode.start(config, ProcessEnd::inDoubt, hooks)),
                         Map.of(
                                 Role.ROUTER,
                                 Map.of("strong-index-reads", Boolean.toString(lag.isEmpty()))));
-        try {
-            cluster.servers().forEach(server -> server.awaitServing(READY_TIMEOUT));
-        } catch (RuntimeException e) {
-            running.close();
-            throw e;
-        }
-        int count = cluster.servers(Role.NODE).size();
+        int count = first.servers(Role.NODE).size();
+        String linked =
+                regions.areLinked()
+                        ? regions.clusters().size()
+                                + " regions, "
+                                + regions.links().delay().toMillis()
+                                + " ms apart, each with "
+                        : "";
         return new Started(
                 running,
-                ports(cluster),
-                running.endpoint(),
-                count
-                        + " storage nodes, replication "
+                regions.clusters().values().stream().map(DevCommand::ports).toList(),
+                Optional.ofNullable(data).map(_ -> folder),
+                first.endpoints().getFirst(),
+                linked
+                        + count
+                        + (count == 1 ? " storage node" : " storage nodes")
+                        + ", replication "
                         + Math.min(count, REPLICAS_MAX)
                         + ", data in "
-                        + cluster.folder(),
+                        + folder,
                 "stopped; the data is in " + folder);
     }
 
-    private LocalCluster cluster(Path folder) {
+    private LocalCluster cluster(Path folder, LoopbackPorts ports) {
         LocalCluster cluster = LocalCluster.open(folder);
         if (cluster.servers().isEmpty()) {
-            int wanted = nodes == 0 ? NODES_DEFAULT : nodes;
+            int wanted = nodes == 0 ? trial.serversDefault() : nodes;
             return LocalCluster.create(
                     folder,
                     new LocalLayout(
@@ -303,7 +368,7 @@ public final class DevCommand implements Callable<Integer> {
                             grpcPort,
                             httpPort,
                             dynamodbPort),
-                    new LoopbackPorts(new SecureRandom()));
+                    ports);
         }
         int present = cluster.servers(Role.NODE).size();
         if (nodes != 0 && nodes != present) {
@@ -341,36 +406,5 @@ public final class DevCommand implements Callable<Integer> {
             }
             return present.isEmpty() || present.containsAll(SampleShop.TABLES);
         }
-    }
-
-    private void greet(Started cluster, boolean hasSampleData) {
-        long sinceStart = ManagementFactory.getRuntimeMXBean().getUptime();
-        String kvasir = System.getProperty("kvasir.command", "kvasir");
-        Ports ports = cluster.ports();
-        String grpc = HOST + ":" + ports.grpc();
-        String at = grpcPort == GRPC_PORT_DEFAULT ? "" : " --endpoint " + grpc;
-        List<String> lines =
-                new ArrayList<>(
-                        List.of(
-                                String.format(
-                                        Locale.ROOT,
-                                        "Kvasir is ready (%.1f s): %s",
-                                        sinceStart / MILLIS_PER_SECOND,
-                                        cluster.summary()),
-                                "",
-                                "  gRPC      " + grpc,
-                                "  HTTP      http://" + HOST + ":" + ports.http() + "/metrics",
-                                "  DynamoDB  http://" + HOST + ":" + ports.dynamoDb(),
-                                "  Console   http://" + HOST + ":" + ports.console() + "/console",
-                                "",
-                                "Try, in another terminal:",
-                                ""));
-        List<String> examples =
-                hasSampleData
-                        ? SampleShop.EXAMPLES.stream().map(each -> "sql " + each).toList()
-                        : EXAMPLES;
-        examples.forEach(each -> lines.add("  " + kvasir + " " + each + at));
-        lines.addAll(List.of("", "Ctrl-C stops it."));
-        lines.forEach(screen.out()::println);
     }
 }

@@ -45,6 +45,7 @@ public final class RunningCluster implements AutoCloseable {
         LocalCluster cluster =
                 LocalCluster.create(
                         folder, LocalLayout.of(1, NODES, 1), new LoopbackPorts(new SecureRandom()));
+        cluster.addArchive();
         cluster.servers().forEach(configure);
         RunningCluster started = start(cluster, lock);
         try {
@@ -59,6 +60,11 @@ public final class RunningCluster implements AutoCloseable {
     /// The router's gRPC address as `host:port`.
     public String endpoint() {
         return cluster.endpoints().getFirst();
+    }
+
+    /// The directory of the archive `local`.
+    public Path archive() {
+        return cluster.archive();
     }
 
     /// The URL of the DynamoDB endpoint.

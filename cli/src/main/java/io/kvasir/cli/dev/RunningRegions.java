@@ -44,6 +44,7 @@ public final class RunningRegions implements AutoCloseable {
         LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
         LocalCluster.create(folder, LocalLayout.of(1, 1, 1), ports);
         LocalRegions regions = LocalRegions.open(folder).extendTo(count, ports);
+        regions.clusters().values().forEach(LocalCluster::addArchive);
         regions.servers().forEach(configure);
         return start(regions, FolderLock.take(folder), Server.NODE, Map.of());
     }

@@ -1,11 +1,14 @@
 package io.kvasir.cli.local;
 
 import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.cli.option.ArchiveLocation;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
+import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -14,13 +17,17 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// A cluster stored in one directory, with a subdirectory for each server. These directories are
 /// its only state.
 public final class LocalCluster {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+    private static final String ARCHIVES = "archives";
 
     private final Path folder;
     private final SequencedMap<String, ServerProcess> servers;
@@ -123,6 +130,43 @@ public final class LocalCluster {
                 .toList();
     }
 
+    /// The directory of the default archive.
+    public Path archive() {
+        return folder.resolve("archive");
+    }
+
+    /// Gives routers without archives the archive `local` in [#archive()], from their next start.
+    /// Releases up to 0.2.0 reject the setting.
+    public void addArchive() {
+        setUnlessPresent(Role.ROUTER, ARCHIVES, quoted("local=" + ArchiveLocation.of(archive())));
+    }
+
+    /// Sets the location of the archive `local` for the routers' next start.
+    ///
+    /// @throws InvalidArgumentException if one is running with another
+    void useArchive(String location) {
+        for (ServerProcess router : servers(Role.ROUTER)) {
+            if (!configured(router, ARCHIVES).equals("local=" + location)) {
+                if (router.isRunning()) {
+                    throw new InvalidArgumentException(
+                            router.name() + " is running with another archive; stop it first");
+                }
+                router.change(ARCHIVES, quoted("local=" + location));
+            }
+        }
+    }
+
+    void setUnlessPresent(Role role, String key, String value) {
+        servers(role).stream()
+                .filter(server -> configured(server, key).isEmpty())
+                .forEach(server -> server.change(key, value));
+    }
+
+    /// Parses the file, because a user may have edited it.
+    private static String configured(ServerProcess server, String key) {
+        return Settings.load(Optional.of(server.settings()), Map.of(), Map.of()).text(key, "");
+    }
+
     /// Sets the first router's ports for its next start; 0 keeps a port.
     ///
     /// @throws InvalidArgumentException if it is running with other ports
@@ -139,17 +183,23 @@ public final class LocalCluster {
     }
 
     /// Deletes the servers' directories, and the cluster directory if it is then empty. All servers
-    /// must be stopped.
+    /// must be stopped. The archive is kept, unless it has only copies of the map.
     public void delete() throws IOException {
         for (String name : servers.keySet()) {
             FolderContent.delete(folder.resolve(name));
         }
-        boolean isEmpty;
-        try (Stream<Path> left = Files.list(folder)) {
-            isEmpty = left.findAny().isEmpty();
+        if (Files.isDirectory(archive(), LinkOption.NOFOLLOW_LINKS)
+                && hasOnly(archive(), Set.of("maps"))) {
+            FolderContent.delete(archive());
         }
-        if (isEmpty) {
+        if (hasOnly(folder, Set.of())) {
             Files.delete(folder);
+        }
+    }
+
+    private static boolean hasOnly(Path directory, Set<String> names) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.allMatch(entry -> names.contains(entry.getFileName().toString()));
         }
     }
 

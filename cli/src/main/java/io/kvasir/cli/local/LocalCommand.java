@@ -6,12 +6,15 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
@@ -23,7 +26,8 @@ import picocli.CommandLine.ScopeType;
             "Manage a trial cluster of separate processes on loopback: up, status,"
                     + " kill, stop, start, down.",
             "Servers are named control-plane-N, node-N and router-N. Each has its own"
-                    + " directory for settings, data and log."
+                    + " directory for settings, data and log.",
+            "With several regions, NAME is also REGION/SERVER, or a whole REGION."
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
@@ -49,60 +53,102 @@ public final class LocalCommand {
             name = "up",
             description = "Create the cluster if it does not exist, and start all its servers.",
             mixinStandardHelpOptions = true)
-    int up(
-            @Option(
-                            names = "--control-planes",
-                            paramLabel = "N",
-                            description = "Control planes of a new cluster (default: 3).")
-                    @Nullable Integer controlPlanes,
-            @Option(
-                            names = "--nodes",
-                            paramLabel = "N",
-                            description = "Storage nodes of a new cluster (default: 3).")
-                    @Nullable Integer nodes,
-            @Option(
-                            names = "--routers",
-                            paramLabel = "N",
-                            description = "Routers of a new cluster (default: 1).")
-                    @Nullable Integer routers,
-            @Option(
-                            names = "--grpc-port",
-                            description =
-                                    "gRPC port of router-1 (default: 7400). An existing cluster keeps its ports by default; in a new one, port 0 picks a free port.")
-                    @Nullable Integer grpcPort,
-            @Option(names = "--http-port", description = "HTTP port of router-1 (default: 7480).")
-                    @Nullable Integer httpPort,
-            @Option(
-                            names = "--dynamodb-port",
-                            description = "DynamoDB port of router-1 (default: 8000).")
-                    @Nullable Integer dynamodbPort) {
+    int up(@Mixin Shape shape, @Mixin TrialOptions trial) throws IOException {
+        trial.validate(LocalRegions.open(folder).clusters().size());
+        LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
+        LocalCluster first = firstRegion(shape, trial.serversDefault(), ports);
+        LocalRegions regions = trial.prepare(folder, ports);
+        regions.placeConsoles(trial::preferredConsolePort, ports);
+        first.servers(Role.CONTROL_PLANE)
+                .getFirst()
+                .listenOn("http-port", trial.requiredConsolePort());
+        regions.servers().forEach(ServerProcess::requireFreePorts);
+        if (regions.areLinked()) {
+            regions.links().startServer();
+        }
+        regions.clusters().values().forEach(LocalCluster::startAll);
+        regions.clusters().values().forEach(cluster -> cluster.awaitReady(READY_TIMEOUT));
+        print(regions);
+        regions.clusters()
+                .forEach((name, cluster) -> {
+                    screen.out().println(regions.areLinked() ? "\n" + name : "");
+                    screen.out()
+                            .println(
+                                    "Console at "
+                                            + cluster.servers(Role.CONTROL_PLANE)
+                                                    .getFirst()
+                                                    .url("http-port", "http-tls")
+                                            + "/console");
+                    screen.out()
+                            .println(
+                                    "DynamoDB at "
+                                            + cluster.servers(Role.ROUTER).getFirst().dynamoDb());
+                    screen.out().println("gRPC at " + String.join(", ", cluster.endpoints()));
+                });
+        return 0;
+    }
+
+    /// The options for a cluster's size and ports.
+    static final class Shape {
+        @Option(
+                names = "--control-planes",
+                paramLabel = "N",
+                description = "Control planes of a new cluster (default: 3).")
+        private @Nullable Integer controlPlanes;
+
+        @Option(
+                names = "--nodes",
+                paramLabel = "N",
+                description = "Storage nodes of a new cluster (default: 3).")
+        private @Nullable Integer nodes;
+
+        @Option(
+                names = "--routers",
+                paramLabel = "N",
+                description = "Routers of a new cluster (default: 1).")
+        private @Nullable Integer routers;
+
+        @Option(
+                names = "--grpc-port",
+                paramLabel = "PORT",
+                description =
+                        "gRPC port of router-1 (default: 7400). An existing cluster keeps its ports by default; in a new one, port 0 picks a free port.")
+        private @Nullable Integer grpcPort;
+
+        @Option(
+                names = "--http-port",
+                paramLabel = "PORT",
+                description = "HTTP port of router-1 (default: 7480).")
+        private @Nullable Integer httpPort;
+
+        @Option(
+                names = "--dynamodb-port",
+                paramLabel = "PORT",
+                description = "DynamoDB port of router-1 (default: 8000).")
+        private @Nullable Integer dynamodbPort;
+    }
+
+    private LocalCluster firstRegion(Shape shape, int serversDefault, LoopbackPorts ports) {
         LocalCluster cluster = LocalCluster.open(folder);
         if (cluster.servers().isEmpty()) {
-            int wanted = or(nodes, 3);
+            int nodes = or(shape.nodes, serversDefault);
             LocalLayout layout =
                     new LocalLayout(
-                            or(controlPlanes, 3),
-                            wanted,
-                            or(routers, 1),
-                            Math.min(3, wanted),
-                            or(grpcPort, 7400),
-                            or(httpPort, 7480),
-                            or(dynamodbPort, 8000));
-            cluster = LocalCluster.create(folder, layout, new LoopbackPorts(new SecureRandom()));
-        } else {
-            screen.err().println("using the cluster in " + cluster.folder());
-            requireSize(cluster, Role.CONTROL_PLANE, controlPlanes);
-            requireSize(cluster, Role.NODE, nodes);
-            requireSize(cluster, Role.ROUTER, routers);
-            cluster.listenOn(or(grpcPort, 0), or(httpPort, 0), or(dynamodbPort, 0));
+                            or(shape.controlPlanes, serversDefault),
+                            nodes,
+                            or(shape.routers, 1),
+                            Math.min(3, nodes),
+                            or(shape.grpcPort, 7400),
+                            or(shape.httpPort, 7480),
+                            or(shape.dynamodbPort, 8000));
+            return LocalCluster.create(folder, layout, ports);
         }
-        cluster.requireFreePorts();
-        cluster.startAll();
-        cluster.awaitReady(READY_TIMEOUT);
-        print(cluster);
-        screen.out().println();
-        screen.out().println("gRPC at " + String.join(", ", cluster.endpoints()));
-        return 0;
+        screen.err().println("using the cluster in " + cluster.folder());
+        requireSize(cluster, Role.CONTROL_PLANE, shape.controlPlanes);
+        requireSize(cluster, Role.NODE, shape.nodes);
+        requireSize(cluster, Role.ROUTER, shape.routers);
+        cluster.listenOn(or(shape.grpcPort, 0), or(shape.httpPort, 0), or(shape.dynamodbPort, 0));
+        return cluster;
     }
 
     private static int or(@Nullable Integer given, int otherwise) {
@@ -138,7 +184,7 @@ public final class LocalCommand {
             description = "Kill a server with SIGKILL (kill -9).",
             mixinStandardHelpOptions = true)
     int kill(@Parameters(paramLabel = "NAME") String name) {
-        existing().server(name).kill();
+        existing().servers(name).forEach(ServerProcess::kill);
         return 0;
     }
 
@@ -147,7 +193,7 @@ public final class LocalCommand {
             description = "Stop a server gracefully and wait for it to exit.",
             mixinStandardHelpOptions = true)
     int stop(@Parameters(paramLabel = "NAME") String name) {
-        existing().server(name).stop(STOP_TIMEOUT);
+        existing().servers(name).reversed().forEach(server -> server.stop(STOP_TIMEOUT));
         return 0;
     }
 
@@ -156,10 +202,12 @@ public final class LocalCommand {
             description = "Start a stopped or killed server and wait until it is ready.",
             mixinStandardHelpOptions = true)
     int start(@Parameters(paramLabel = "NAME") String name) {
-        ServerProcess server = existing().server(name);
-        server.requireFreePorts();
-        server.start();
-        server.awaitReady(READY_TIMEOUT);
+        LocalRegions regions = existing();
+        List<ServerProcess> servers = regions.servers(name);
+        regions.placeConsoles(_ -> 0, new LoopbackPorts(new SecureRandom()));
+        servers.forEach(ServerProcess::requireFreePorts);
+        servers.forEach(ServerProcess::start);
+        servers.forEach(server -> server.awaitReady(READY_TIMEOUT));
         return 0;
     }
 
@@ -168,42 +216,65 @@ public final class LocalCommand {
             description = "Stop all servers and keep their data.",
             mixinStandardHelpOptions = true)
     int down(
-            @Option(names = "--delete", description = "Also delete all their data.") boolean delete)
+            @Option(names = "--delete", description = "Also delete their data, except backups.")
+                    boolean delete)
             throws IOException {
-        LocalCluster cluster = existing();
-        cluster.stopAll();
+        LocalRegions regions = existing();
+        regions.clusters().values().forEach(LocalCluster::stopAll);
+        regions.links().stopServer();
         if (delete) {
-            cluster.delete();
+            if (regions.areLinked()) {
+                FolderContent.delete(regions.first().folder().resolve(RegionLinks.DIRECTORY));
+            }
+            for (LocalCluster cluster : regions.clusters().sequencedValues().reversed()) {
+                cluster.delete();
+                if (Files.exists(cluster.archive())) {
+                    screen.err().println("kept the archive " + cluster.archive());
+                }
+            }
         }
         return 0;
     }
 
-    private LocalCluster existing() {
+    private LocalRegions existing() {
         LocalCluster cluster = LocalCluster.open(folder);
         if (cluster.servers().isEmpty()) {
             throw new InvalidArgumentException(
                     cluster.folder() + " contains no cluster; create one with: kvasir local up");
         }
-        return cluster;
+        return LocalRegions.open(folder);
     }
 
     /// @return whether all servers are ready
-    private boolean print(LocalCluster cluster) {
+    private boolean print(LocalRegions regions) {
         boolean allReady = true;
         TextTable table = new TextTable(List.of("server", "process", "state", "HTTP", "log"));
-        for (ServerProcess server : cluster.servers()) {
-            String state = "down";
-            if (server.isRunning()) {
-                state = server.notReady().orElse("ready");
+        for (var region : regions.clusters().entrySet()) {
+            for (ServerProcess server : region.getValue().servers()) {
+                String state = "down";
+                if (server.isRunning()) {
+                    state = server.notReady().orElse("ready");
+                }
+                allReady &= state.equals("ready");
+                table.row(
+                        List.of(
+                                (regions.areLinked() ? region.getKey() + "/" : "") + server.name(),
+                                server.pid().map(Object::toString).orElse("-"),
+                                state,
+                                LocalLayout.HOST + ":" + server.setting("http-port"),
+                                server.log().toString()));
             }
-            allReady &= state.equals("ready");
+        }
+        if (regions.areLinked()) {
+            Optional<String> pid = regions.links().server().map(Object::toString);
+            allReady &= pid.isPresent();
             table.row(
                     List.of(
-                            server.name(),
-                            server.pid().map(Object::toString).orElse("-"),
-                            state,
-                            LocalLayout.HOST + ":" + server.setting("http-port"),
-                            server.log().toString()));
+                            "links",
+                            pid.orElse("-"),
+                            pid.isPresent() ? "ready" : "down",
+                            "-",
+                            regions.links().log().toString()));
         }
         screen.out().print(table.rendered(screen.columns()));
         return allReady;

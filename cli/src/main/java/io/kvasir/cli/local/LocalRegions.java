@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
@@ -70,15 +71,12 @@ public record LocalRegions(SequencedMap<String, LocalCluster> clusters) {
     }
 
     private LocalLayout layout(int offset, LoopbackPorts ports) {
-        Set<Integer> used = usedPorts();
-        used.forEach(ports::keep);
+        usedPorts().forEach(ports::keep);
         List<ServerProcess> routers = first().servers(Role.ROUTER);
         ToIntFunction<String> following =
                 setting -> {
                     int port = Integer.parseInt(routers.getFirst().setting(setting)) + offset;
-                    return port <= PORT_MAX && !used.contains(port) && LoopbackPorts.isFree(port)
-                            ? port
-                            : 0;
+                    return port <= PORT_MAX && ports.claim(port) ? port : 0;
                 };
         int nodes = first().servers(Role.NODE).size();
         return new LocalLayout(
@@ -92,11 +90,32 @@ public record LocalRegions(SequencedMap<String, LocalCluster> clusters) {
     }
 
     /// The ports in the settings of all servers.
-    Set<Integer> usedPorts() {
+    private Set<Integer> usedPorts() {
         return servers().stream()
                 .flatMap(server -> server.role().ports().stream().map(server::setting))
                 .map(Integer::valueOf)
                 .collect(Collectors.toSet());
+    }
+
+    /// Moves each stopped first control plane to its console's preferred port. If that is taken, it
+    /// keeps its port, or gets a free one.
+    ///
+    /// @param preferred the port by the region's index; 0 for none
+    void placeConsoles(IntUnaryOperator preferred, LoopbackPorts ports) {
+        usedPorts().forEach(ports::keep);
+        List<LocalCluster> all = List.copyOf(clusters.values());
+        for (int i = 0; i < all.size(); i++) {
+            ServerProcess server = all.get(i).servers(Role.CONTROL_PLANE).getFirst();
+            int wanted = preferred.applyAsInt(i);
+            if (server.isRunning()) {
+                continue;
+            }
+            if (wanted != 0 && ports.claim(wanted)) {
+                server.listenOn("http-port", wanted);
+            } else if (!LoopbackPorts.isFree(Integer.parseInt(server.setting("http-port")))) {
+                server.listenOn("http-port", ports.next());
+            }
+        }
     }
 
     public LocalCluster first() {

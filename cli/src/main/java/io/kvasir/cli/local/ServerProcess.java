@@ -119,7 +119,7 @@ public final class ServerProcess {
                         () -> new IllegalStateException(settings() + " has no setting " + key));
     }
 
-    static Optional<String> settingIn(Path settings, String key) {
+    private static Optional<String> settingIn(Path settings, String key) {
         String prefix = key + ": ";
         try {
             return Files.readAllLines(settings).stream()
@@ -273,7 +273,7 @@ public final class ServerProcess {
         return url("dynamodb-port", "client-tls");
     }
 
-    private URI url(String portSetting, String modeSetting) {
+    URI url(String portSetting, String modeSetting) {
         boolean secure = settingIn(settings(), modeSetting).orElse("").matches("\\W*require\\b.*");
         return URI.create((secure ? "https://" : "http://") + host() + ":" + setting(portSetting));
     }

@@ -27,11 +27,16 @@ public final class LoopbackPorts {
     public int next() {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
             int port = random.nextInt(PORT_MIN, PORT_MAX);
-            if (given.add(port) && isFree(port) && PortClaims.take(port)) {
+            if (claim(port)) {
                 return port;
             }
         }
         throw new IllegalStateException("no free port found from " + PORT_MIN + " to " + PORT_MAX);
+    }
+
+    /// Allocates a given port, unless it is in use or allocated.
+    public boolean claim(int port) {
+        return given.add(port) && isFree(port) && PortClaims.take(port);
     }
 
     /// Excludes a port that was chosen elsewhere from allocation.
