@@ -158,7 +158,7 @@ public record TableRules(
                         : Optional.of(ItemCodec.fromWire(walk.getNext())));
     }
 
-    private io.kvasir.proto.internal.v1.TableRules toWire() {
+    public io.kvasir.proto.internal.v1.TableRules toWire() {
         var wire = io.kvasir.proto.internal.v1.TableRules.newBuilder().setVersion(version);
         indexes.forEach(index -> wire.addIndexes(IndexCodec.toWire(index)));
         wire.addAllKeyAttributes(keyAttributes);
