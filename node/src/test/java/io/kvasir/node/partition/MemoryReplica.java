@@ -12,13 +12,14 @@ import io.kvasir.node.partition.split.Merges;
 import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import java.util.List;
 import java.util.TreeMap;
 
 /// An in-memory replica that encodes, decodes and applies each log entry.
-public final class MemoryReplica {
+public final class MemoryReplica implements StoreReader {
     public static final List<Member> PEERS =
             List.of(
                     new Member(
@@ -94,5 +95,21 @@ public final class MemoryReplica {
     /// Loads the state from the store.
     public PartitionState reloaded() {
         return Merges.state(store);
+    }
+
+    @Override
+    public Lookup get(Bytes key, Tier tier) {
+        return store.containsKey(key) ? new Lookup.Found(store.get(key)) : Lookup.Absent.INSTANCE;
+    }
+
+    @Override
+    public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
+        var within = store.subMap(range.start(), range.end());
+        for (var each : (direction == Direction.FORWARD ? within : within.reversed()).entrySet()) {
+            if (!visitor.visit(each.getKey(), each.getValue())) {
+                break;
+            }
+        }
+        return ScanEnd.COMPLETE;
     }
 }

@@ -10,12 +10,16 @@ import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.node.partition.SplitManifest.Phase;
+import io.kvasir.node.partition.bulk.Tombstones;
 import io.kvasir.node.partition.count.Counts;
 import io.kvasir.node.partition.count.TableCount;
+import io.kvasir.node.partition.format.KeyState;
+import io.kvasir.node.partition.format.Stamp;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.index.LocalIndexPointers;
 import io.kvasir.node.partition.log.Entry;
 import io.kvasir.node.partition.stream.ChangeRecord;
+import io.kvasir.node.partition.stream.LoggedChange;
 import io.kvasir.node.partition.stream.Shard;
 import io.kvasir.node.partition.stream.StreamRule;
 import io.kvasir.node.partition.stream.StreamedChange;
@@ -23,6 +27,9 @@ import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.partition.ttl.ExpiryKey;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
+import io.kvasir.proto.internal.v1.LogRule;
+import io.kvasir.proto.internal.v1.RegionRule;
+import io.kvasir.proto.internal.v1.WriteMode;
 import io.kvasir.replication.LogPosition;
 import java.util.HexFormat;
 import java.util.List;
@@ -231,5 +238,80 @@ class StoredFormatsTest {
                 "0173706c69742f0000000000000007",
                 "6603438f0201070780000001aabbcc00020901010f6e312e30303030303030303030303106686f73743a31010500ac02");
         assertThat(SplitManifest.decode(withTime.key(), withTime.value())).isEqualTo(timed);
+    }
+
+    /// The stream and the log share the new image.
+    @Test
+    void encodesChangeRecordForLogAndStream() {
+        StoredItem item = new StoredItem(0x0506, 9, Bytes.ofHex("0a0b0c"), 3);
+        ChangeRecord record =
+                new ChangeRecord(
+                        KEY,
+                        0x0102030405060708L,
+                        List.of(),
+                        Optional.of(
+                                new StreamedChange(
+                                        7,
+                                        StreamedChange.Kind.MODIFY,
+                                        false,
+                                        Bytes.ofHex("0a"),
+                                        Optional.empty(),
+                                        Optional.of(item.attributes()))),
+                        Optional.of(
+                                new LoggedChange(
+                                        KeyState.of(item),
+                                        0x0708,
+                                        true,
+                                        Optional.of(Bytes.ofHex("0d0e")))));
+        Mutation.Put stored = record.mutation();
+        assertPut(
+                stored,
+                "30800000010102030405060708aabbcc",
+                "52055d1b0300020702010a0700000000000007080900000000000005060300020d0e0a0b0c");
+        assertThat(ChangeRecord.decode(stored.key(), stored.value())).isEqualTo(record);
+    }
+
+    @Test
+    void encodesTombstone() {
+        Stamp stamp = new Stamp(0x0506, 300, true);
+        Mutation.Put stored = Tombstones.put(KEY, stamp);
+        assertPut(stored, "9080000001aabbcc", "2ac59e7c010000000000000506ac0201");
+        assertThat(Tombstones.decode(stored.key(), stored.value())).isEqualTo(stamp);
+    }
+
+    @Test
+    void encodesItemOfAnotherRegion() {
+        StoredItem item = new StoredItem(0x0506, 9, Bytes.ofHex("0a0b0c"), 0xfedc);
+        Bytes key = Space.ITEM.key(KEY);
+        assertThat(item.encode(key).toHex())
+                .isEqualTo("af09a0d00100fedc0000000000000506000000090a0b0c");
+        assertThat(StoredItem.decode(key, item.encode(key))).isEqualTo(item);
+    }
+
+    @Test
+    void encodesRulesOfGlobalTable() {
+        TableRules rules =
+                new TableRules(4, Optional.empty())
+                        .with(
+                                new BulkRules(
+                                        Optional.of(
+                                                LogRule.newBuilder()
+                                                        .setRetentionSeconds(100)
+                                                        .setOldImages(true)
+                                                        .setSince(5)
+                                                        .build()),
+                                        Optional.of(
+                                                RegionRule.newBuilder()
+                                                        .setOrigin(2)
+                                                        .setGeneration(6)
+                                                        .setSettled(7)
+                                                        .build()),
+                                        WriteMode.WRITE_MODE_READ_ONLY));
+        Mutation.Put stored = rules.mutation(TABLE);
+        assertPut(
+                stored,
+                "0172756c65732f80000001",
+                "b3ade21408047a0d086410011905000000000000008201140802110600000000000000190700000000000000880102");
+        assertThat(TableRules.decode(stored.key(), stored.value())).isEqualTo(rules);
     }
 }
