@@ -106,6 +106,7 @@
                 <copy file="${maven.multiModuleProjectDirectory}/kvasir" todir="${kvasir.assembly}" overwrite="true"/>
                 <copy file="${maven.multiModuleProjectDirectory}/.mvn/find-jdk.sh" todir="${kvasir.assembly}/.mvn" overwrite="true"/>
                 <copy file="${maven.multiModuleProjectDirectory}/LICENSE" todir="${kvasir.assembly}" overwrite="true"/>
+                <copy todir="${kvasir.assembly}/monitoring" overwrite="true"><fileset dir="${project.basedir}/helm/kvasir/monitoring"/></copy>
                 <!-- Any user must be able to run it: servers in an image do not run as root. -->
                 <chmod perm="a+r"><fileset dir="${kvasir.assembly}"/></chmod>
                 <chmod perm="a+rx" type="dir"><dirset dir="${kvasir.assembly}"/></chmod>

@@ -16,7 +16,12 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-embedded</artifactId></dependency>
+    <dependency>
+      <groupId>io.kvasir</groupId>
+      <artifactId>kvasir-embedded</artifactId>
+      <!-- Only S3 archives need the AWS SDK, and it must not mix with the application's version. -->
+      <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-client</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>provided</scope></dependency>

@@ -86,18 +86,17 @@ public final class Transfers {
     }
 
     private ExportState resolve(ExportRequest request) {
-        // An incremental export ends just before its time.
-        int exclusion = request.hasFromMillis() ? 1 : 0;
+
         RestoreSource.Builder source = RestoreSource.newBuilder().setTable(request.getTable());
         if (request.hasToMillis()) {
-            source.setTimeMs(request.getToMillis() - exclusion);
+            source.setTimeMs(request.getToMillis());
         }
         RestorePoint to = points.resolve(source.build());
         ExportState.Builder state =
                 ExportState.newBuilder()
                         .setRequest(request)
                         .setTo(to)
-                        .setToMillis(Versions.millis(to.getVersion()) + exclusion);
+                        .setToMillis(Versions.millis(to.getVersion()));
         if (request.hasFromMillis()) {
             if (request.getFromMillis() >= state.getToMillis()) {
                 throw new RequestFailedException(
@@ -110,7 +109,7 @@ public final class Transfers {
             state.setFrom(
                     points.resolve(
                             source.setTableId(to.getTable().getId())
-                                    .setTimeMs(request.getFromMillis() - 1)
+                                    .setTimeMs(request.getFromMillis())
                                     .build()));
             points.checkContinuous(state.getFrom(), to);
         }
