@@ -1,0 +1,281 @@
+package io.kvasir.jobs.region;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.proto.internal.v1.LinkCursor;
+import io.kvasir.proto.internal.v1.LinkState;
+import io.kvasir.proto.internal.v1.LoadOutcome;
+import io.kvasir.proto.internal.v1.PeerCut;
+import io.kvasir.proto.internal.v1.PeerPage;
+import io.kvasir.proto.internal.v1.PeerReadRequest;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/// The replication of a key range from one peer. It has a cursor for each of the peer's partitions,
+/// which scans the table when it has no usable log position and then follows the log.
+///
+/// Steps may run concurrently. Each is safe to repeat, and its progress is discarded if its cursor
+/// changed meanwhile.
+public final class Link {
+    /// The kind of the jobs whose state is a `LinkState`.
+    public static final String JOB = "region-link";
+
+    /// A cursor without a response for this long is no longer just waiting for writes.
+    private static final long SILENCE_MS_MAX = LocalPeer.LONG_POLL.toMillis() + 1500;
+
+    private final Region region;
+    private final LinkState initial;
+    private final TableKeys keys;
+    private final NavigableMap<Bytes, LinkCursor> cursors = new TreeMap<>();
+    private final AtomicLong conflicts;
+    private final AtomicLong closed = new AtomicLong();
+
+    /// The result of a step.
+    ///
+    /// @param delayMs the age of the first write that it applied from the log
+    /// @param more whether further work is waiting
+    public record Progress(int records, int conflicts, OptionalLong delayMs, boolean more) {
+        static Progress ofScan(int records) {
+            return new Progress(records, 0, OptionalLong.empty(), true);
+        }
+    }
+
+    public Link(Region region, LinkState state) {
+        this.region = region;
+        this.initial = state;
+        this.keys = new TableKeys(new KeyspaceId(state.getKeyspace()));
+        this.conflicts = new AtomicLong(state.getConflicts());
+        state.getCursorsList().forEach(cursor -> cursors.put(range(cursor).start(), cursor));
+    }
+
+    /// The first key of each cursor.
+    public synchronized List<Bytes> cursors() {
+        return List.copyOf(cursors.keySet());
+    }
+
+    public synchronized LinkState state() {
+        return initial.toBuilder()
+                .clearCursors()
+                .addAllCursors(cursors.values())
+                .setConflicts(conflicts.get())
+                .setLagMs(lagMs())
+                .build();
+    }
+
+    synchronized long lagMs() {
+        long now = region.nowMs();
+        long lag = 0;
+        for (LinkCursor cursor : cursors.values()) {
+            long age = now - cursor.getCurrentMs();
+            lag =
+                    Math.max(
+                            lag,
+                            cursor.hasDelayMs() && age < SILENCE_MS_MAX
+                                    ? cursor.getDelayMs()
+                                    : age);
+        }
+        return lag;
+    }
+
+    /// Cuts the peer's log. A cursor that reaches the log's end afterwards has all writes up to the
+    /// cut.
+    public void cut() {
+        List<PeerCut> cuts = peer().cut(read(LinkJobs.range(initial)).build()).getCutsList();
+        closed.accumulateAndGet(
+                cuts.stream().mapToLong(PeerCut::getClosed).min().orElse(0), Math::max);
+        cuts.forEach(cut -> coalesce(ClusterCodec.fromWire(cut.getRange())));
+    }
+
+    /// Joins the cursors of partitions that have merged.
+    private synchronized void coalesce(KeyRange partition) {
+        List<LinkCursor> parts =
+                cursors.values().stream()
+                        .filter(cursor -> partition.contains(range(cursor)))
+                        .toList();
+        if (parts.size() < 2 || !parts.stream().allMatch(LinkCursor::hasDelayMs)) {
+            return;
+        }
+        LinkCursor.Builder joined = parts.getFirst().toBuilder();
+        joined.getRangeBuilder().setEnd(parts.getLast().getRange().getEnd());
+        for (LinkCursor part : parts) {
+            cursors.remove(range(part).start());
+            joined.setPosition(Math.min(joined.getPosition(), part.getPosition()))
+                    .setReceived(Math.min(joined.getReceived(), part.getReceived()))
+                    .setScanned(Math.min(joined.getScanned(), part.getScanned()));
+        }
+        cursors.put(range(parts.getFirst()).start(), joined.build());
+    }
+
+    /// Replicates one page; empty if no cursor starts at the key any more.
+    public Optional<Progress> advance(Bytes start) {
+        LinkCursor cursor;
+        synchronized (this) {
+            cursor = cursors.get(start);
+        }
+        if (cursor == null) {
+            return Optional.empty();
+        }
+        if (cursor.getPosition() == 0) {
+            return Optional.of(startScan(cursor));
+        }
+        try {
+            return Optional.of(cursor.hasScanNext() ? scan(cursor) : follow(cursor));
+        } catch (RequestFailedException e) {
+            if (e.code() != ErrorCode.TRIMMED) {
+                throw e;
+            }
+            return Optional.of(startScan(cursor));
+        }
+    }
+
+    private Progress startScan(LinkCursor cursor) {
+        replace(
+                cursor,
+                peer().cut(read(range(cursor)).build()).getCutsList().stream()
+                        .map(cut ->
+                                cursor.toBuilder()
+                                        .setRange(cut.getRange())
+                                        .setPosition(cut.getPosition())
+                                        .setScanNext(cut.getRange().getStart())
+                                        .setScanClosed(cut.getClosed())
+                                        .clearDelayMs()
+                                        .build())
+                        .toList());
+        return Progress.ofScan(0);
+    }
+
+    private Progress scan(LinkCursor cursor) {
+        KeyRange rest = ClusterCodec.range(cursor.getScanNext(), cursor.getRange().getEnd());
+        PeerPage page =
+                peer().scan(
+                                read(rest)
+                                        .setAfter(
+                                                Math.max(cursor.getScanned(), cursor.getReceived()))
+                                        .build());
+        var _ = apply(page);
+        replace(
+                cursor,
+                List.of(
+                        page.getRest().isEmpty()
+                                ? scanned(cursor)
+                                : cursor.toBuilder().setScanNext(page.getRest()).build()));
+        return Progress.ofScan(page.getRecordsCount());
+    }
+
+    private static LinkCursor scanned(LinkCursor cursor) {
+        return cursor.toBuilder()
+                .clearScanNext()
+                .clearScanClosed()
+                .setScanned(cursor.getScanClosed())
+                .build();
+    }
+
+    private Progress follow(LinkCursor cursor) {
+        long closedBefore = closed.get();
+        PeerPage page =
+                peer().readLog(
+                                read(range(cursor))
+                                        .setAfter(cursor.getPosition())
+                                        .setLongPoll(
+                                                cursor.hasDelayMs()
+                                                        && cursor.getReceived() >= closedBefore)
+                                        .build());
+        int lost = apply(page);
+        conflicts.addAndGet(lost);
+        long now = region.nowMs();
+        OptionalLong delayMs =
+                page.getRecordsList().stream()
+                        .filter(record -> !record.getExpired())
+                        .mapToLong(record -> Math.max(0, now - Region.millis(record.getVersion())))
+                        .findFirst();
+        LinkCursor.Builder next = cursor.toBuilder().setPosition(page.getPosition());
+        if (page.getMore()) {
+            next.clearDelayMs().setCurrentMs(Region.millis(page.getPosition()));
+        } else {
+            next.setDelayMs(delayMs.orElse(0))
+                    .setCurrentMs(now)
+                    .setReceived(Math.max(cursor.getReceived(), closedBefore));
+        }
+        if (page.getRest().isEmpty()) {
+            replace(cursor, List.of(next.build()));
+        } else {
+            LinkCursor.Builder rest = cursor.toBuilder();
+            rest.getRangeBuilder().setStart(page.getRest());
+            next.getRangeBuilder().setEnd(page.getRest());
+            replace(cursor, List.of(next.build(), rest.build()));
+        }
+        return new Progress(page.getRecordsCount(), lost, delayMs, page.getMore());
+    }
+
+    /// Returns the number of writes that lost against a later one.
+    private int apply(PeerPage page) {
+        if (page.getRecordsCount() == 0) {
+            return 0;
+        }
+        List<ItemRecord> records =
+                page.getRecordsList().stream()
+                        .map(record ->
+                                record.toBuilder()
+                                        .setKey(ItemCodec.toWire(keys.global(record.getKey())))
+                                        .build())
+                        .toList();
+        List<LoadOutcome> outcomes =
+                region.storage()
+                        .replicate(initial.getRoute().getGeneration(), records, Region.deadline());
+        return (int)
+                IntStream.range(0, records.size())
+                        .filter(i ->
+                                outcomes.get(i) == LoadOutcome.LOAD_SUPERSEDED
+                                        && !records.get(i).getExpired())
+                        .count();
+    }
+
+    private synchronized void replace(LinkCursor cursor, List<LinkCursor> successors) {
+        if (cursors.remove(range(cursor).start(), cursor)) {
+            successors.forEach(next -> cursors.put(range(next).start(), next));
+        }
+    }
+
+    /// The part of a cursor within a range.
+    static Optional<LinkCursor> within(LinkCursor cursor, KeyRange range) {
+        KeyRange part = range.intersection(range(cursor));
+        if (part == null) {
+            return Optional.empty();
+        }
+        LinkCursor narrowed = cursor.toBuilder().setRange(ClusterCodec.toWire(part)).build();
+        if (!cursor.hasScanNext()) {
+            return Optional.of(narrowed);
+        }
+        KeyRange rest =
+                part.intersection(new KeyRange(ItemCodec.fromWire(cursor.getScanNext()), null));
+        return Optional.of(
+                rest == null
+                        ? scanned(narrowed)
+                        : narrowed.toBuilder().setScanNext(ItemCodec.toWire(rest.start())).build());
+    }
+
+    private static KeyRange range(LinkCursor cursor) {
+        return ClusterCodec.fromWire(cursor.getRange());
+    }
+
+    private Peer peer() {
+        return region.peer(initial.getRoute());
+    }
+
+    private PeerReadRequest.Builder read(KeyRange range) {
+        return PeerReadRequest.newBuilder()
+                .setRoute(initial.getRoute())
+                .setRange(ClusterCodec.toWire(range));
+    }
+}

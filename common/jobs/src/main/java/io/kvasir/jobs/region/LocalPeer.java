@@ -1,0 +1,246 @@
+package io.kvasir.jobs.region;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.internal.v1.GroupMember;
+import io.kvasir.proto.internal.v1.GroupMember.Phase;
+import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.proto.internal.v1.LogRecord;
+import io.kvasir.proto.internal.v1.MemberState;
+import io.kvasir.proto.internal.v1.PeerCuts;
+import io.kvasir.proto.internal.v1.PeerGossipRequest;
+import io.kvasir.proto.internal.v1.PeerJoinRequest;
+import io.kvasir.proto.internal.v1.PeerPage;
+import io.kvasir.proto.internal.v1.PeerReadRequest;
+import io.kvasir.proto.internal.v1.PeerReport;
+import io.kvasir.proto.internal.v1.PeerRoute;
+import io.kvasir.proto.internal.v1.ReplicaGroup;
+import io.kvasir.proto.v1.CreateTableRequest;
+import io.kvasir.routing.bulk.Cut;
+import io.kvasir.routing.bulk.LogPage;
+import io.kvasir.routing.bulk.LogRead;
+import io.kvasir.routing.bulk.ScanPage;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// The server of other regions' calls.
+public final class LocalPeer implements Peer {
+    static final Duration LONG_POLL = Duration.ofSeconds(2);
+
+    private final Region region;
+
+    public LocalPeer(Region region) {
+        this.region = region;
+    }
+
+    @Override
+    public PeerReport join(PeerJoinRequest request) {
+        PeerRoute route = request.getRoute();
+        TableName name = table(route);
+        for (GroupMember member : request.getGroup().getMembersList()) {
+            if (member.getPhase() != Phase.REMOVED) {
+                var _ = region.peers().apply(member.getRegion());
+            }
+        }
+        LocalReplica replica = region.find(name).orElseGet(() -> create(request));
+        if (!replica.isGlobal()
+                || !replica.group().getId().equals(request.getGroup().getId())
+                || LocalReplica.isRemoved(request.getGroup(), replica.id())) {
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_ALREADY_EXISTS,
+                    "a table named "
+                            + name
+                            + " already exists and is not a replica; delete it first");
+        }
+        return LinkJobs.NONE.report(replica);
+    }
+
+    private LocalReplica create(PeerJoinRequest request) {
+        PeerRoute route = request.getRoute();
+        ReplicaGroup.Builder joining = ReplicaGroup.newBuilder();
+        joining.addMembersBuilder().setId(route.getTo()).setRegion(region.name());
+        MemberState state =
+                MemberState.newBuilder()
+                        .setSelf(route.getTo())
+                        .setRulesRevision(1)
+                        .setGroup(LocalReplica.union(request.getGroup(), joining.build()))
+                        .putAllObserved(SharedSettings.values(request.getDefinition()))
+                        .build();
+        // The caller is authorized for the route's table, and to set neither policies nor tags.
+        CreateTableRequest.Builder definition =
+                request.getDefinition().toBuilder().setTable(route.getTable());
+        definition.getSettingsBuilder().clearResourcePolicy().clearTags();
+        return LocalReplica.of(
+                region.tables()
+                        .create(
+                                definition.build(),
+                                LocalReplica.stored(
+                                        1, LocalReplica.origin(region.name()), false, state)));
+    }
+
+    @Override
+    public PeerReport gossip(PeerGossipRequest request) {
+        PeerRoute route = request.getRoute();
+        TableName name = table(route);
+        // Progress is read first: a report must list every member that joined before it was made.
+        LinkJobs links = LinkJobs.of(region, route.getTo());
+        LocalReplica replica =
+                region.change(
+                        name,
+                        stored -> {
+                            if (!stored.id().equals(route.getTo())) {
+                                return stored;
+                            }
+                            LocalReplica informed =
+                                    stored.informed(route.getFrom(), request.getGroup());
+                            return request.getLeave()
+                                            && !LocalReplica.isRemoved(
+                                                    informed.group(), route.getFrom())
+                                    ? Membership.leavingOthers(informed)
+                                    : informed;
+                        });
+        if (replica.id().equals(route.getTo())) {
+            return links.report(replica);
+        }
+        if (replica.state().getFormerList().contains(route.getTo())) {
+            return PeerReport.newBuilder().setMember(route.getTo()).build();
+        }
+        throw notReplica(name);
+    }
+
+    @Override
+    public PeerCuts cut(PeerReadRequest request) {
+        LocalReplica replica = source(request.getRoute());
+        TableKeys keys = new TableKeys(replica.table().keyspace());
+        PeerCuts.Builder cuts = PeerCuts.newBuilder();
+        for (Cut cut :
+                region.storage().cut(keys.global(request.getRange()), 0, 0, Region.deadline())) {
+            cuts.addCutsBuilder()
+                    .setRange(keys.relative(cut.range()))
+                    .setPosition(cut.present())
+                    .setClosed(replica.phase() == Phase.LEAVING ? Long.MAX_VALUE : cut.closed());
+        }
+        return cuts.build();
+    }
+
+    @Override
+    public PeerPage scan(PeerReadRequest request) {
+        LocalReplica replica = source(request.getRoute());
+        TableKeys keys = new TableKeys(replica.table().keyspace());
+        ScanPage page =
+                region.storage()
+                        .scan(
+                                keys.global(request.getRange()),
+                                request.getAfter(),
+                                true,
+                                Region.deadline());
+        return page(replica, page.records())
+                .setRest(keys.relative(page.rest().map(KeyRange::start).orElse(null)))
+                .build();
+    }
+
+    @Override
+    public PeerPage readLog(PeerReadRequest request) {
+        LocalReplica replica = source(request.getRoute());
+        TableKeys keys = new TableKeys(replica.table().keyspace());
+        KeyRange range = keys.global(request.getRange());
+        Duration wait = replica.isChanging() ? Coordinator.BUSY_PERIOD : LONG_POLL;
+        LogPage page =
+                region.storage()
+                        .readLog(
+                                new LogRead(
+                                        range,
+                                        request.getAfter(),
+                                        Long.MAX_VALUE,
+                                        true,
+                                        request.getLongPoll() ? wait : Duration.ZERO),
+                                Region.deadline());
+        return page(replica, page.records().stream().map(LogRecord::getState).toList())
+                .setRest(
+                        page.range().equals(range)
+                                ? ByteString.EMPTY
+                                : keys.relative(page.range().end()))
+                .setPosition(page.position())
+                .setMore(page.more())
+                .build();
+    }
+
+    private static PeerPage.Builder page(LocalReplica replica, List<ItemRecord> records) {
+        int own = LocalReplica.origin(replica.self().getRegion());
+        PeerPage.Builder page = PeerPage.newBuilder();
+        for (ItemRecord record : records) {
+            page.addRecords(
+                    record.toBuilder()
+                            .setKey(record.getKey().substring(GlobalKey.KEYSPACE_BYTES))
+                            .setOrigin(record.getOrigin() == 0 ? own : record.getOrigin()));
+        }
+        return page;
+    }
+
+    /// Checks that a call is meant for the local table, and comes from one of its replicas.
+    public void requirePeer(PeerRoute route) {
+        LocalReplica replica = region.describe(table(route));
+        if (!connects(route, replica)) {
+            throw notReplica(replica.table().name());
+        }
+    }
+
+    /// The replica to read. It must list the caller, so that it keeps tombstones for it.
+    private LocalReplica source(PeerRoute route) {
+        TableName name = table(route);
+        Predicate<LocalReplica> isReady =
+                replica ->
+                        connects(route, replica)
+                                && replica.generation() == route.getGeneration()
+                                && replica.areRulesApplied();
+        LocalReplica replica =
+                region.tables()
+                        .cached(name)
+                        .map(LocalReplica::of)
+                        .filter(isReady)
+                        .orElseGet(() -> region.describe(name));
+        if (!replica.id().equals(route.getTo())) {
+            throw notReplica(name);
+        }
+        if (!isReady.test(replica)) {
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_IN_USE,
+                    "table " + name + " is still applying a change of its replicas");
+        }
+        return replica;
+    }
+
+    private static boolean connects(PeerRoute route, LocalReplica replica) {
+        return replica.id().equals(route.getTo())
+                && replica.members().stream()
+                        .anyMatch(member -> member.getId().equals(route.getFrom()));
+    }
+
+    private TableName table(PeerRoute route) {
+        if (!route.getRegion().equals(region.name())) {
+            throw new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the router has dynamodb-region "
+                            + region.name()
+                            + ", not '"
+                            + ErrorText.value(route.getRegion())
+                            + "'; correct that setting or the caller's regions file");
+        }
+        if (route.getFrom().isEmpty() || route.getTo().isEmpty()) {
+            throw new InvalidArgumentException("route.from and route.to must name members");
+        }
+        return new TableName(route.getTable());
+    }
+
+    private static RequestFailedException notReplica(TableName name) {
+        return new RequestFailedException(
+                ErrorCode.TABLE_NOT_FOUND, "the table named " + name + " is not the replica");
+    }
+}

@@ -1,0 +1,296 @@
+package io.kvasir.jobs.region;
+
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.GroupMember.Phase;
+import io.kvasir.proto.internal.v1.ReplicaGroup;
+import io.kvasir.proto.internal.v1.SharedSetting;
+import io.kvasir.proto.v1.CreateTableRequest;
+import io.kvasir.proto.v1.DisableStream;
+import io.kvasir.proto.v1.ExpiryStatus;
+import io.kvasir.proto.v1.Index;
+import io.kvasir.proto.v1.IndexCapacity;
+import io.kvasir.proto.v1.IndexChange;
+import io.kvasir.proto.v1.IndexScope;
+import io.kvasir.proto.v1.IndexState;
+import io.kvasir.proto.v1.StreamChange;
+import io.kvasir.proto.v1.StreamState;
+import io.kvasir.proto.v1.Table;
+import io.kvasir.proto.v1.TableSettings;
+import io.kvasir.proto.v1.ThroughputSettings;
+import io.kvasir.proto.v1.UpdateTableRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The settings that all replicas share: capacity, TTL, stream and global indexes. Each is a
+/// last-writer-wins register. Local changes are found by comparing the table with its last
+/// observation, so no API has to report them.
+final class SharedSettings {
+    private static final String CAPACITY = "capacity";
+    private static final String TTL = "ttl";
+    private static final String STREAM = "stream";
+    private static final String INDEX = "index/";
+    private static final String INDEX_CAPACITY = "capacity/";
+    private static final UpdateTableRequest ABSENT = UpdateTableRequest.getDefaultInstance();
+
+    private SharedSettings() {}
+
+    /// An update that moves one setting toward its register.
+    ///
+    /// @param replica the state to store atomically with it, so that it is not taken for a local
+    ///   change
+    record Step(String name, UpdateTableRequest update, LocalReplica replica) {}
+
+    /// Writes the table's local changes to the registers.
+    static LocalReplica observed(LocalReplica replica, long nowMs) {
+        if (replica.phase() == Phase.REMOVED) {
+            return replica;
+        }
+        Map<String, UpdateTableRequest> observed = replica.state().getObservedMap();
+        Map<String, UpdateTableRequest> values =
+                values(ClusterCodec.toWire(replica.table()), observed);
+        ReplicaGroup.Builder changes = ReplicaGroup.newBuilder();
+        values.forEach((name, value) -> {
+            SharedSetting register = register(replica, name);
+            if (!value.equals(observed.getOrDefault(name, ABSENT))
+                    && !value.equals(register.getValue())) {
+                changes.addSettingsBuilder()
+                        .setName(name)
+                        .setValue(value)
+                        .setMember(replica.id())
+                        .setChangedMs(Math.max(nowMs, register.getChangedMs() + 1));
+            }
+        });
+        values.values().removeIf(ABSENT::equals);
+        return replica.with(
+                replica.state().toBuilder()
+                        .clearObserved()
+                        .putAllObserved(values)
+                        .setGroup(LocalReplica.union(replica.group(), changes.build())));
+    }
+
+    private static SharedSetting register(LocalReplica replica, String name) {
+        return replica.group().getSettingsList().stream()
+                .filter(setting -> setting.getName().equals(name))
+                .findFirst()
+                .orElse(SharedSetting.getDefaultInstance());
+    }
+
+    /// The initial observation of a new replica.
+    static Map<String, UpdateTableRequest> values(CreateTableRequest definition) {
+        Table.Builder table =
+                Table.newBuilder()
+                        .setSettings(definition.getSettings())
+                        .addAllIndexes(definition.getIndexesList())
+                        .setExpiryStatus(ExpiryStatus.EXPIRY_ENABLED);
+        if (definition.hasStream()) {
+            table.addStreamsBuilder()
+                    .setState(StreamState.STREAM_ENABLED)
+                    .setView(definition.getStream().getView())
+                    .setRetentionHours(definition.getStream().getRetentionHours());
+        }
+        return values(table.build(), Map.of());
+    }
+
+    private static Map<String, UpdateTableRequest> values(
+            Table table, Map<String, UpdateTableRequest> observed) {
+        Map<String, UpdateTableRequest> values = new TreeMap<>();
+        observed.keySet().stream()
+                .filter(name -> name.startsWith(INDEX))
+                .forEach(name -> values.put(name, ABSENT));
+        TableSettings settings = table.getSettings();
+        UpdateTableRequest.Builder capacity =
+                settings.hasProvisioned()
+                        ? ABSENT.toBuilder().setProvisioned(settings.getProvisioned())
+                        : ABSENT.toBuilder().setOnDemand(settings.getOnDemand());
+        values.put(
+                CAPACITY,
+                unscaled(
+                        capacity,
+                        settings.getThroughput(),
+                        observed.getOrDefault(CAPACITY, ABSENT)));
+        values.put(
+                TTL,
+                ABSENT.toBuilder()
+                        .setTimeToLiveAttribute(timeToLiveAttribute(table))
+                        .setReturnsExpired(settings.getReturnsExpired())
+                        .build());
+        values.put(STREAM, stream(table));
+        for (Index index : indexes(table)) {
+            if (index.getScope() == IndexScope.GLOBAL) {
+                values.put(
+                        INDEX + index.getName(),
+                        update(
+                                        IndexChange.newBuilder()
+                                                .setCreate(
+                                                        index.toBuilder()
+                                                                .clearCapacity()
+                                                                .clearThroughput()))
+                                .build());
+                IndexCapacity.Builder units = IndexCapacity.newBuilder().setIndex(index.getName());
+                IndexChange.Builder change =
+                        IndexChange.newBuilder()
+                                .setUpdate(
+                                        index.hasProvisioned()
+                                                ? units.setProvisioned(index.getProvisioned())
+                                                : units.setOnDemand(index.getOnDemand()));
+                String name = INDEX_CAPACITY + index.getName();
+                values.put(
+                        name,
+                        unscaled(
+                                update(change),
+                                index.getThroughput(),
+                                observed.getOrDefault(name, ABSENT)));
+            }
+        }
+        return values;
+    }
+
+    /// Auto scaling changes the reported units with each region's own load, which is no change of
+    /// the setting.
+    private static UpdateTableRequest unscaled(
+            UpdateTableRequest.Builder value,
+            ThroughputSettings throughput,
+            UpdateTableRequest observed) {
+        boolean scales =
+                throughput.getReadScaling().getUnitsMax() > 0
+                        || throughput.getWriteScaling().getUnitsMax() > 0;
+        return scales && (observed.hasProvisioned() || indexCapacity(observed).hasProvisioned())
+                ? observed
+                : value.build();
+    }
+
+    private static IndexCapacity indexCapacity(UpdateTableRequest value) {
+        return value.getIndexChangesCount() == 0
+                ? IndexCapacity.getDefaultInstance()
+                : value.getIndexChanges(0).getUpdate();
+    }
+
+    private static UpdateTableRequest.Builder update(IndexChange.Builder change) {
+        return ABSENT.toBuilder().addIndexChanges(change);
+    }
+
+    private static String timeToLiveAttribute(Table table) {
+        return table.getExpiryStatus() == ExpiryStatus.EXPIRY_ENABLED
+                        || table.getExpiryStatus() == ExpiryStatus.EXPIRY_ENABLING
+                ? table.getSettings().getTimeToLiveAttribute()
+                : "";
+    }
+
+    private static UpdateTableRequest stream(Table table) {
+        UpdateTableRequest.Builder value = ABSENT.toBuilder();
+        for (var stream : table.getStreamsList()) {
+            if (stream.getState() == StreamState.STREAM_ENABLED
+                    || stream.getState() == StreamState.STREAM_ENABLING) {
+                value.getStreamChangeBuilder()
+                        .getEnableBuilder()
+                        .setView(stream.getView())
+                        .setRetentionHours(stream.getRetentionHours());
+            }
+        }
+        return value.build();
+    }
+
+    private static List<Index> indexes(Table table) {
+        return table.getIndexesList().stream()
+                .filter(index -> index.getState() != IndexState.INDEX_DELETING)
+                .map(index ->
+                        index.toBuilder()
+                                .clearNumber()
+                                .clearKeyspace()
+                                .clearState()
+                                .clearSize()
+                                .clearLagMs()
+                                .clearHistory()
+                                .build())
+                .toList();
+    }
+
+    /// The definition of a new replica. Of the regional settings, it gets the table class,
+    /// encryption and throughput settings.
+    static CreateTableRequest definition(LocalReplica replica) {
+        Table table = ClusterCodec.toWire(replica.table());
+        CreateTableRequest.Builder definition =
+                CreateTableRequest.newBuilder()
+                        .setTable(table.getName())
+                        .setKeySchema(table.getKeySchema())
+                        .addAllIndexes(indexes(table))
+                        .setSettings(
+                                table.getSettings().toBuilder()
+                                        .clearTags()
+                                        .clearDeletionProtection()
+                                        .clearResourcePolicy()
+                                        .setTimeToLiveAttribute(timeToLiveAttribute(table)));
+        StreamChange stream = stream(table).getStreamChange();
+        return (stream.hasEnable() ? definition.setStream(stream.getEnable()) : definition).build();
+    }
+
+    /// The possible next updates of an observed replica.
+    static List<Step> steps(LocalReplica replica) {
+        List<Step> steps = new ArrayList<>();
+        for (SharedSetting register : replica.group().getSettingsList()) {
+            String name = register.getName();
+            UpdateTableRequest current = replica.state().getObservedOrDefault(name, ABSENT);
+            UpdateTableRequest wanted = register.getValue();
+            if (current.equals(wanted)) {
+                continue;
+            }
+            if (name.startsWith(INDEX)) {
+                steps.add(indexStep(replica, name, current, wanted));
+            } else if (name.equals(STREAM)) {
+                steps.add(streamStep(replica, current, wanted));
+            } else if (!current.equals(ABSENT)) {
+                steps.add(step(replica, name, wanted.toBuilder(), wanted));
+            }
+        }
+        return steps;
+    }
+
+    private static Step indexStep(
+            LocalReplica replica,
+            String name,
+            UpdateTableRequest current,
+            UpdateTableRequest wanted) {
+        String index = name.substring(INDEX.length());
+        if (!current.equals(ABSENT)) {
+            return step(replica, name, update(IndexChange.newBuilder().setDelete(index)), ABSENT);
+        }
+        Index.Builder created = wanted.getIndexChanges(0).getCreate().toBuilder();
+        IndexCapacity units = indexCapacity(register(replica, INDEX_CAPACITY + index).getValue());
+        return step(
+                replica,
+                name,
+                update(
+                        IndexChange.newBuilder()
+                                .setCreate(
+                                        units.hasProvisioned()
+                                                ? created.setProvisioned(units.getProvisioned())
+                                                : created.setOnDemand(units.getOnDemand()))),
+                wanted);
+    }
+
+    private static Step streamStep(
+            LocalReplica replica, UpdateTableRequest current, UpdateTableRequest wanted) {
+        UpdateTableRequest.Builder update = wanted.toBuilder();
+        var settings = wanted.getStreamChange().getEnable();
+        if (current.getStreamChange().getEnable().getView() == settings.getView()) {
+            update.getStreamChangeBuilder().setRetentionHours(settings.getRetentionHours());
+        } else if (!current.equals(ABSENT)) {
+            update.getStreamChangeBuilder().setDisable(DisableStream.getDefaultInstance());
+            return step(replica, STREAM, update, ABSENT);
+        }
+        return step(replica, STREAM, update, wanted);
+    }
+
+    private static Step step(
+            LocalReplica replica,
+            String name,
+            UpdateTableRequest.Builder update,
+            UpdateTableRequest result) {
+        return new Step(
+                name,
+                update.build(),
+                replica.with(replica.state().toBuilder().putObserved(name, result)));
+    }
+}
