@@ -62,6 +62,7 @@ public final class OwnCluster implements AutoCloseable {
             cluster.all().forEach(server -> server.launchWith(server.launch().withBuild(build)));
             cluster.nodes()
                     .forEach(node -> node.launchWith(node.launch().withJavaOptions(javaOptions)));
+            cluster.archive().attach(cluster.routers());
             backend.prepare(servers);
             if (needsDisks && LoopDisks.missing().isEmpty()) {
                 cluster.disks = Optional.of(LoopDisks.mounted(cluster.nodes(), backend.mounts()));
@@ -77,6 +78,10 @@ public final class OwnCluster implements AutoCloseable {
 
     public Backend backend() {
         return backend;
+    }
+
+    public ArchiveDirectory archive() {
+        return new ArchiveDirectory(servers.folder());
     }
 
     public LogWatch logs() {

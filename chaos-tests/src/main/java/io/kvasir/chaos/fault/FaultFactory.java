@@ -129,6 +129,7 @@ final class FaultFactory {
             case DISK_OUTAGE -> machine.outage(disks(), cluster.nodes());
             case POWER_CUT -> machine.powerCut(disks(), List.of(aim.node()));
             case POWER_CUT_ALL -> machine.powerCut(disks(), cluster.nodes());
+            case ARCHIVE_OUTAGE -> machine.archiveOutage(cluster.archive());
             case UPGRADE, TLS_ROLLOUT ->
                     throw new IllegalArgumentException(kind + " has its own sequence");
         };

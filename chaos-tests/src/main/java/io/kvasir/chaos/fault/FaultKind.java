@@ -69,6 +69,7 @@ public enum FaultKind {
             "writes fail briefly on all nodes, which restart and later lose power"),
     POWER_CUT(Needs.LOOP_DISKS, "a node loses power and its unsynced data"),
     POWER_CUT_ALL(Needs.LOOP_DISKS, "all nodes lose power at once"),
+    ARCHIVE_OUTAGE(Needs.NOTHING, "every access to the backup archive fails"),
     UPGRADE(Needs.OTHER_BUILD, "a server switches to another build"),
     TLS_ROLLOUT(Needs.NOTHING, "a step of switching TLS on or of rotating the authority");
 
@@ -127,7 +128,8 @@ public enum FaultKind {
                     TRANSFER,
                     MOVE,
                     DRAIN,
-                    DRAIN_OUT ->
+                    DRAIN_OUT,
+                    ARCHIVE_OUTAGE ->
                     0;
             case KILL_MAJORITY,
                     KILL_ALL_NODES,

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.fault;
 
+import io.kvasir.chaos.cluster.ArchiveDirectory;
 import io.kvasir.chaos.cluster.CpuQuota;
 import io.kvasir.chaos.cluster.FakeClock;
 import io.kvasir.chaos.cluster.LoopDisks;
@@ -91,6 +92,20 @@ final class MachineFaults {
         node.stop(STOP_TIMEOUT);
         FakeClock.right(node);
         return ProcessFaults.started(List.of(node));
+    }
+
+    Fault archiveOutage(ArchiveDirectory archive) {
+        return new Fault(
+                "the archive",
+                lasts().multipliedBy(2),
+                () -> {
+                    archive.setReachable(false);
+                    return "";
+                },
+                () -> {
+                    archive.setReachable(true);
+                    return "";
+                });
     }
 
     Fault full(LoopDisks disks) {

@@ -152,6 +152,9 @@ public final class VerifyRun {
             if (upgrade.isPresent()) {
                 upgrade.get().run();
             }
+            if (cluster.isPresent() && options.unsafe().isEmpty()) {
+                workload.startBackups();
+            }
             if (options.tlsRollout()) {
                 new TlsRollout(
                                 cluster.orElseThrow(),
@@ -189,13 +192,14 @@ public final class VerifyRun {
             return judgement;
         }
 
-        private Optional<String> healed() {
+        private Optional<String> healed() throws InterruptedException {
             try {
                 driver.ifPresent(FaultDriver::revive);
                 cluster.ifPresent(OwnCluster::allRunning);
             } catch (IllegalStateException e) {
                 return Optional.of(String.valueOf(e.getMessage()));
             }
+            workload.finishBackups();
             return driver.isPresent()
                     ? driver.get().awaitWhole(WHOLE_MILLIS_MAX, 0)
                     : watch.awaitWhole(WHOLE_MILLIS_MAX, 0);

@@ -51,6 +51,10 @@ final class BankClient implements Step {
     }
 
     private ItemPlace account(int number) {
+        return account(tables, number);
+    }
+
+    static ItemPlace account(List<String> tables, int number) {
         return new ItemPlace(tables.get(number % tables.size()), "account-" + number);
     }
 

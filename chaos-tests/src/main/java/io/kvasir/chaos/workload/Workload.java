@@ -55,6 +55,7 @@ public final class Workload implements AutoCloseable {
     private final KeyPool keys;
     private final ListKeys lists;
     private final BankClient bank;
+    private final BackupClient backups;
     private final ThrottleClient throttled;
     private final CollectionClient collections;
     private final DataSetClient dataSet;
@@ -89,6 +90,8 @@ public final class Workload implements AutoCloseable {
         this.keys = new KeyPool(tables, KEYS_PER_TABLE);
         this.lists = new ListKeys(tables);
         this.bank = new BankClient(tables, core.data(), random("bank"), recorder, timeout());
+        this.backups =
+                new BackupClient(tables, connect(FINAL_TIMEOUT), random("backups"), recorder);
         this.throttled =
                 new ThrottleClient(
                         plan.prefix() + "limited-", core.data(), random("throttles"), recorder);
@@ -264,6 +267,16 @@ public final class Workload implements AutoCloseable {
         streams.ifPresent(readers -> run("streams", seed.random("stream pauses"), readers));
     }
 
+    /// Starts backing up and restoring the bank. All routers must have an archive.
+    public void startBackups() {
+        backups.start();
+    }
+
+    /// Completes the current restore. Called after `stop`, when all servers run.
+    public void finishBackups() throws InterruptedException {
+        backups.finish();
+    }
+
     private Step itemClient(int number, RandomGenerator random) {
         boolean byDynamoDb = number % 4 == 1 && !dynamoDbEndpoints.isEmpty();
         if (byDynamoDb && number > 4) {
@@ -431,6 +444,7 @@ public final class Workload implements AutoCloseable {
         stopping = true;
         paths.forEach(AccessPath::close);
         callers.forEach(DynamoDbCaller::close);
+        backups.close();
         collections.close();
         dataSet.close();
         expiring.close();

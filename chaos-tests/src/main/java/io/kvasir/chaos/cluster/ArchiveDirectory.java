@@ -1,0 +1,44 @@
+package io.kvasir.chaos.cluster;
+
+import io.kvasir.cli.local.ServerProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+
+/// The routers' archive. They reach it through a symbolic link, which an outage turns into a loop:
+/// every access then fails with an I/O error, also for root.
+public final class ArchiveDirectory {
+    private static final String LINK = "archive";
+    private static final String OBJECTS = "archive-objects";
+
+    private final Path parent;
+
+    ArchiveDirectory(Path parent) {
+        this.parent = parent;
+    }
+
+    void attach(List<ServerProcess> routers) {
+        setReachable(true);
+        // Releases without archives ignore the variable, but would reject the setting in a file.
+        SequencedMap<String, String> environment = new LinkedHashMap<>();
+        environment.put("KVASIR_ARCHIVES", "verify=file:" + parent.resolve(LINK));
+        routers.forEach(router -> router.launchWith(router.launch().withEnvironment(environment)));
+    }
+
+    public void setReachable(boolean reachable) {
+        try {
+            Files.createDirectories(parent.resolve(OBJECTS));
+            Path next =
+                    Files.createSymbolicLink(
+                            parent.resolve(LINK + ".next"), Path.of(reachable ? OBJECTS : LINK));
+            Files.move(next, parent.resolve(LINK), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
