@@ -8,17 +8,20 @@ import io.kvasir.chaos.judge.Judgement;
 import io.kvasir.chaos.run.BackendKind;
 import io.kvasir.chaos.run.Mutation;
 import io.kvasir.chaos.run.Mutations;
+import io.kvasir.chaos.run.Topology;
 import io.kvasir.chaos.run.VerifyOptions;
 import io.kvasir.chaos.run.VerifyRun;
 import io.kvasir.chaos.simulation.Simulations;
 import io.kvasir.chaos.simulation.World;
 import io.kvasir.cli.local.FolderContent;
+import io.kvasir.cli.local.RegionLinks;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.testkit.Seed;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -111,6 +114,28 @@ public final class VerifyCommand implements Callable<Integer> {
                             + " restarts, then rotate its certificate authority. Runs under load,"
                             + " after an upgrade and before other faults.")
     private boolean tlsRollout;
+
+    @Option(
+            names = "--regions",
+            defaultValue = "1",
+            description =
+                    "With 2 or 3, check a global table on that many local clusters, whose"
+                            + " links are also cut and delayed (default: 1).")
+    private int regions;
+
+    @Option(
+            names = "--stretched",
+            description =
+                    "Stretch the local cluster over three regions, which are also lost and"
+                            + " cut off. Requires root.")
+    private boolean stretched;
+
+    @Option(
+            names = "--region-delay",
+            paramLabel = "DURATION",
+            defaultValue = "20ms",
+            description = "One-way delay between regions (default: 20ms).")
+    private String regionDelay;
 
     @Option(
             names = "--nodes",
@@ -304,7 +329,8 @@ public final class VerifyCommand implements Callable<Integer> {
                 items,
                 List.of(),
                 Optional.ofNullable(upgradeFrom),
-                tlsRollout);
+                tlsRollout,
+                new Topology(regions, stretched, RegionLinks.parseDelay(regionDelay)));
     }
 
     private Seed seedOrFresh() {

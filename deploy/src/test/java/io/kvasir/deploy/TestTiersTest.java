@@ -20,8 +20,8 @@ class TestTiersTest {
                     String.join(
                             "|",
                             "\\bnew (ProcessBuilder|RatisReplicationServer|VerifyRun|Mutations)\\(",
-                            "\\b(RunningCluster|OwnCluster|StorageNode|ControlPlane)(\\.|::)start",
-                            "\\b(ChildProcess\\.start|Shell\\.run)\\(",
+                            "\\b(RunningCluster|RunningRegions|StorageNode|ControlPlane)(\\.|::)start",
+                            "\\b(ChildProcess\\.start|OwnCluster\\.create|Shell\\.run)\\(",
                             "\\b(EphemeralCluster\\.builder|KvasirExtension[.(])",
                             "\\.startWith\\(",
                             "\\.startAll\\(\\)"));

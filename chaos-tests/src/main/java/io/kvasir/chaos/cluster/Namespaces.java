@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /// A backend that runs each server in its own Linux network namespace, joined by a bridge in a
@@ -22,7 +23,10 @@ public final class Namespaces implements Backend {
 
     private static final String HUB = "hub";
 
-    private final String outside = "kv" + ProcessHandle.current().pid() + "o";
+    private static final AtomicInteger INSTANCES = new AtomicInteger();
+
+    private final String outside =
+            "kv" + ProcessHandle.current().pid() + "o" + INSTANCES.incrementAndGet();
     private final String subnet;
     private final SequencedMap<String, String> addresses = new LinkedHashMap<>();
     private final PacketFilters filters =
@@ -146,6 +150,7 @@ public final class Namespaces implements Backend {
         // The kernel removes a deleted namespace's links and their peers asynchronously. Delete the
         // host's end now, so that it can be recreated.
         var _ = Shell.refusal("ip", "link", "del", outside);
+        filters.close();
         mounts.close();
     }
 }

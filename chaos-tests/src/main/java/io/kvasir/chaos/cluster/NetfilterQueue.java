@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
 
-/// A binding of Linux's netfilter queue 0 in one network namespace. Packets that a rule sends there
+/// A binding of a Linux netfilter queue in one network namespace. Packets that a rule sends there
 /// wait in the kernel until they are released by id. Confined to one thread, which enters the
 /// namespace permanently.
 final class NetfilterQueue implements AutoCloseable {
@@ -83,9 +83,11 @@ final class NetfilterQueue implements AutoCloseable {
     private final MemorySegment received = arena.allocate(RECEIVED_BYTES_MAX);
     private final MemorySegment sent = arena.allocate(64);
     private final int socket;
+    private final byte number;
 
     /// @throws IOException if a system call fails
-    NetfilterQueue(Path namespace) throws IOException {
+    NetfilterQueue(Path namespace, byte number) throws IOException {
+        this.number = number;
         socket = entered(namespace);
         ask(CONFIG_COMMAND, new byte[] {COMMAND_BIND, 0, 0, 0});
         ask(CONFIG_PARAMETERS, new byte[] {0, 0, 0, 0, COPY_META});
@@ -175,7 +177,8 @@ final class NetfilterQueue implements AutoCloseable {
         sent.fill((byte) 0);
         ByteBuffer message = sent.asByteBuffer().order(ByteOrder.nativeOrder());
         message.putInt(length).putShort((short) type).putShort(flags);
-        message.position(HEADER_BYTES);
+        // The header ends with the queue number, in big-endian order.
+        message.position(HEADER_BYTES - 1).put(number);
         message.putShort((short) (ATTRIBUTE_BYTES + value.length)).putShort((short) attribute);
         message.put(value);
         try {

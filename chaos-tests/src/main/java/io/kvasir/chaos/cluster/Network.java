@@ -1,5 +1,7 @@
 package io.kvasir.chaos.cluster;
 
+import java.util.List;
+
 /// The links between servers, with each direction controlled separately.
 public interface Network {
     /// The name of the run's clients as a link endpoint.
@@ -22,6 +24,12 @@ public interface Network {
 
     /// Delays each of a server's outgoing packets by a random time.
     void delay(String server, int millisMin, int millisMax);
+
+    /// Delays a server's packets to some others for the rest of the run. It is not a fault.
+    void separate(String server, List<String> others, int millis);
+
+    /// The address at which servers reach this process.
+    String clientsAddress();
 
     /// Removes all network faults.
     void healAll();

@@ -12,16 +12,17 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A cluster that a run starts and may disrupt freely. None of its servers outlives the run.
 public final class OwnCluster implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
-    private static final int CONTROL_PLANES = 3;
-    private static final int ROUTERS = 2;
+    private static final int LOG_TAIL_CHARS = 20_000;
     private static final Logger LOG = LoggerFactory.getLogger(OwnCluster.class);
 
     private final LocalCluster servers;
@@ -29,6 +30,7 @@ public final class OwnCluster implements AutoCloseable {
     private final LogWatch logs;
     private Optional<LoopDisks> disks = Optional.empty();
     private final Thread onExit;
+    private final List<List<ServerProcess>> zones = new ArrayList<>();
 
     private OwnCluster(LocalCluster servers, Backend backend) {
         this.servers = servers;
@@ -39,24 +41,21 @@ public final class OwnCluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
-    /// Starts all servers and waits until they are ready.
+    /// Prepares the servers, their network and their disks, without starting them.
     ///
     /// @param folder an empty directory
     /// @param needsDisks whether nodes get loop disks, if this machine supports them
     /// @param javaOptions JVM options of the storage nodes
     /// @param build the build that all servers run
-    public static OwnCluster start(
+    public static OwnCluster create(
             Path folder,
-            int nodes,
+            LocalLayout layout,
             Backend backend,
             boolean needsDisks,
             List<String> javaOptions,
             Build build) {
         LocalCluster servers =
-                LocalCluster.create(
-                        folder,
-                        LocalLayout.of(CONTROL_PLANES, nodes, ROUTERS),
-                        new LoopbackPorts(new SecureRandom()));
+                LocalCluster.create(folder, layout, new LoopbackPorts(new SecureRandom()));
         OwnCluster cluster = new OwnCluster(servers, backend);
         try {
             cluster.all().forEach(server -> server.launchWith(server.launch().withBuild(build)));
@@ -67,13 +66,60 @@ public final class OwnCluster implements AutoCloseable {
             if (needsDisks && LoopDisks.missing().isEmpty()) {
                 cluster.disks = Optional.of(LoopDisks.mounted(cluster.nodes(), backend.mounts()));
             }
-            servers.startAll();
-            servers.awaitReady(READY_TIMEOUT);
+
             return cluster;
         } catch (RuntimeException | Error e) {
             cluster.close();
             throw e;
         }
+    }
+
+    /// Spreads each kind of server over the regions, and prefers the first for leaders. Called
+    /// before [#start], with a backend that has a network.
+    ///
+    /// @param delay the one-way delay between regions
+    public void stretch(List<String> regions, Duration delay) {
+        regions.forEach(_ -> zones.add(new ArrayList<>()));
+        for (ServerProcess server : all()) {
+            int zone = servers.servers(server.role()).indexOf(server) % regions.size();
+            zones.get(zone).add(server);
+            if (server.role() == Role.CONTROL_PLANE) {
+                server.change("regions", String.join(",", regions));
+                server.change("leader-zone", regions.getFirst());
+            } else {
+                server.change("zone", regions.get(zone));
+            }
+        }
+        Network network = backend.network().orElseThrow();
+        for (List<ServerProcess> zone : zones) {
+            zone.forEach(server ->
+                    network.separate(server.name(), namesOutside(zone), (int) delay.toMillis()));
+        }
+    }
+
+    /// Starts all servers and waits until they are ready.
+    public void start() {
+        servers.startAll();
+        servers.awaitReady(READY_TIMEOUT);
+    }
+
+    /// The servers of each zone; empty unless the cluster is stretched.
+    public List<List<ServerProcess>> zones() {
+        return List.copyOf(zones);
+    }
+
+    public List<String> namesOutside(List<ServerProcess> zone) {
+        return all().stream()
+                .filter(server -> !zone.contains(server))
+                .map(ServerProcess::name)
+                .toList();
+    }
+
+    /// The end of each server's log, by server name.
+    public SequencedMap<String, String> logTails() {
+        SequencedMap<String, String> tails = new LinkedHashMap<>();
+        all().forEach(server -> tails.put(server.name(), server.logTail(LOG_TAIL_CHARS)));
+        return tails;
     }
 
     public Backend backend() {

@@ -15,6 +15,7 @@ final class PacketDelay implements AutoCloseable {
     private static final long READY_SECONDS_MAX = 10;
     private static final long NANOS_PER_MS = 1_000_000;
 
+    private final byte queueNumber;
     private final Thread thread;
     private volatile boolean closing;
 
@@ -24,7 +25,8 @@ final class PacketDelay implements AutoCloseable {
     ///
     /// @param namespace the file of a network namespace
     /// @throws IllegalStateException if the queue cannot be opened
-    PacketDelay(Path namespace, int millisMin, int millisMax) {
+    PacketDelay(Path namespace, byte queueNumber, int millisMin, int millisMax) {
+        this.queueNumber = queueNumber;
         CompletableFuture<Void> ready = new CompletableFuture<>();
         // A platform thread: it enters the namespace and never leaves it.
         thread =
@@ -46,7 +48,7 @@ final class PacketDelay implements AutoCloseable {
     private void run(Path namespace, int millisMin, int millisMax, CompletableFuture<Void> ready) {
         SplittableRandom random = new SplittableRandom();
         Deque<Held> held = new ArrayDeque<>();
-        try (NetfilterQueue queue = new NetfilterQueue(namespace)) {
+        try (NetfilterQueue queue = new NetfilterQueue(namespace, queueNumber)) {
             ready.complete(null);
             while (!closing || !held.isEmpty()) {
                 queue.take(packet -> {

@@ -8,13 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// A [Network] that cuts links with packet filters inside the servers' network namespaces. The host
 /// network is not touched.
 final class PacketFilters implements Network {
+    private static final byte FAULT_QUEUE = 0;
+    private static final byte DISTANCE_QUEUE = 1;
+
     private final Map<String, String> addresses;
     private final Function<String, Optional<Path>> namespaces;
     private final List<PacketDelay> delays = new ArrayList<>();
+    private final List<PacketDelay> distances = new ArrayList<>();
 
     /// The rules applied since the last healing, by server. A recreated namespace loses them.
     private final SequencedMap<String, List<List<String>>> rules = new LinkedHashMap<>();
@@ -87,7 +92,7 @@ final class PacketFilters implements Network {
     public void delay(String server, int millisMin, int millisMax) {
         Optional<Path> namespace = namespaces.apply(server);
         if (namespace.isPresent()) {
-            delays.add(new PacketDelay(namespace.get(), millisMin, millisMax));
+            delays.add(new PacketDelay(namespace.get(), FAULT_QUEUE, millisMin, millisMax));
             filter(
                     server,
                     "-A",
@@ -98,9 +103,43 @@ final class PacketFilters implements Network {
                     "-j",
                     "NFQUEUE",
                     "--queue-num",
-                    "0",
+                    Byte.toString(FAULT_QUEUE),
                     "--queue-bypass");
         }
+    }
+
+    /// Uses the `mangle` table, which healing does not flush.
+    @Override
+    public void separate(String server, List<String> others, int millis) {
+        distances.add(
+                new PacketDelay(
+                        namespaces.apply(server).orElseThrow(), DISTANCE_QUEUE, millis, millis));
+        String targets =
+                others.stream()
+                        .map(other -> Addresses.of(addresses, other))
+                        .collect(Collectors.joining(","));
+        filter(
+                server,
+                "-t",
+                "mangle",
+                "-A",
+                "POSTROUTING",
+                "-d",
+                targets,
+                "-j",
+                "NFQUEUE",
+                "--queue-num",
+                Byte.toString(DISTANCE_QUEUE));
+    }
+
+    @Override
+    public String clientsAddress() {
+        return Addresses.of(addresses, CLIENTS);
+    }
+
+    /// Ends the threads that keep the servers' namespaces alive.
+    void close() {
+        distances.forEach(PacketDelay::close);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.kvasir.chaos.cluster.Supervision;
 import io.kvasir.testkit.Seed;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ public final class FaultDriver {
                     FaultKind.KILL_ROUTER);
 
     /// While clients write, a replica that lags by less than this counts as caught up.
-    static final long ENTRIES_BEHIND_MAX = 200;
+    public static final long ENTRIES_BEHIND_MAX = 200;
 
     private static final int COMPANY_ONE_IN = 5;
     private static final long REST_MILLIS_MIN = 2_000;
@@ -82,25 +83,34 @@ public final class FaultDriver {
     ///
     /// @param untilNanos a `System.nanoTime` value
     public void run(long untilNanos) throws InterruptedException {
-        while (!wanted.isEmpty() && System.nanoTime() - untilNanos < 0) {
-            FaultKind kind = draw();
-            revive();
-            if (kind.destroys() && !becomesWhole(kind)) {
-                continue;
-            }
-            Fault fault = maker.make(kind);
-            boolean company = !kind.destroys() && random.nextInt(COMPANY_ONE_IN) == 0;
-            FaultKind second = COMPANY.get(random.nextInt(COMPANY.size()));
-            long rest = random.nextLong(REST_MILLIS_MIN, REST_MILLIS_MAX);
-            perform(
-                    kind,
-                    fault,
-                    untilNanos,
-                    company && wanted.contains(second) && kind.mayMeet(second)
-                            ? Optional.of(second)
-                            : Optional.empty());
-            sleepUntil(System.nanoTime() + rest * 1_000_000, untilNanos);
+        while (runOne(untilNanos)) {}
+    }
+
+    /// Injects and heals the next fault, and rests.
+    ///
+    /// @return false if the time is up, or if there is no fault to inject
+    public boolean runOne(long untilNanos) throws InterruptedException {
+        if (wanted.isEmpty() || System.nanoTime() - untilNanos >= 0) {
+            return false;
         }
+        FaultKind kind = draw();
+        revive();
+        if (kind.destroys() && !becomesWhole(kind)) {
+            return true;
+        }
+        Fault fault = maker.make(kind);
+        boolean company = !kind.destroys() && random.nextInt(COMPANY_ONE_IN) == 0;
+        FaultKind second = COMPANY.get(random.nextInt(COMPANY.size()));
+        long rest = random.nextLong(REST_MILLIS_MIN, REST_MILLIS_MAX);
+        perform(
+                kind,
+                fault,
+                untilNanos,
+                company && wanted.contains(second) && kind.mayMeet(second)
+                        ? Optional.of(second)
+                        : Optional.empty());
+        sleepUntil(System.nanoTime() + rest * 1_000_000, untilNanos);
+        return true;
     }
 
     private FaultKind draw() {
@@ -109,6 +119,8 @@ public final class FaultDriver {
             for (int i = deck.size() - 1; i > 0; i--) {
                 Collections.swap(deck, i, random.nextInt(i + 1));
             }
+            // The faults of zones come first, so that short runs have them.
+            deck.sort(Comparator.comparing(kind -> kind.needs() == FaultKind.Needs.ZONES));
         }
         return deck.removeLast();
     }
@@ -121,6 +133,19 @@ public final class FaultDriver {
         return lacks.isPresent() && revive()
                 ? watch.awaitWhole(millisMax, entriesBehindMax)
                 : lacks;
+    }
+
+    /// Starts every server that is not running.
+    ///
+    /// @return the reason if one does not become ready
+    public Optional<String> startAll() {
+        try {
+            revive();
+            cluster.allRunning();
+            return Optional.empty();
+        } catch (IllegalStateException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /// Restarts servers that have exited on their own. Only this run's faults justify an exit.
@@ -235,7 +260,7 @@ public final class FaultDriver {
         records.add(record);
     }
 
-    private static void sleepUntil(long nanos, long untilNanos) throws InterruptedException {
+    static void sleepUntil(long nanos, long untilNanos) throws InterruptedException {
         long end = nanos - untilNanos < 0 ? nanos : untilNanos;
         long left = end - System.nanoTime();
         if (left > 0) {

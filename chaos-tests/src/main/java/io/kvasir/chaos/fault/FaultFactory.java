@@ -19,6 +19,7 @@ final class FaultFactory {
     private final ProcessFaults processes;
     private final MachineFaults machine;
     private final OperatorFaults orders;
+    private final ZoneFaults zones;
     private final Optional<NetworkFaults> network;
 
     FaultFactory(OwnCluster cluster, ClusterWatch watch, RandomGenerator random, Healing healing) {
@@ -27,6 +28,7 @@ final class FaultFactory {
         this.processes = new ProcessFaults(cluster, healing, aim, random);
         this.machine = new MachineFaults(aim, random);
         this.orders = new OperatorFaults(cluster, watch, random);
+        this.zones = new ZoneFaults(cluster, aim, random);
         this.network =
                 cluster.backend()
                         .network()
@@ -65,6 +67,11 @@ final class FaultFactory {
                 }
                 yield kind == FaultKind.DISK_SLOW ? LoopDisks.whyNotThrottled() : Optional.empty();
             }
+            case REGIONS -> Optional.of("requires --regions 2");
+            case ZONES ->
+                    cluster.zones().isEmpty()
+                            ? Optional.of("requires --stretched")
+                            : Optional.empty();
             case OTHER_BUILD -> Optional.of("requires --upgrade-from");
         };
     }
@@ -74,6 +81,9 @@ final class FaultFactory {
     }
 
     Fault make(FaultKind kind) {
+        if (kind.needs() == Needs.NETWORK) {
+            return network.orElseThrow().make(kind);
+        }
         return switch (kind) {
             case KILL_FOLLOWER -> processes.killed(List.of(aim.follower()));
             case KILL_LEADER -> processes.killed(List.of(aim.leader()));
@@ -97,20 +107,6 @@ final class FaultFactory {
             case FLIPPED_JOURNAL -> processes.flippedJournal();
             case LOST_LOG -> processes.lostLog();
             case FLIPPED_TABLE -> processes.flippedTable();
-            case ISOLATED_LEADER,
-                    ISOLATED_FOLLOWER,
-                    HALVES,
-                    BRIDGE,
-                    DEAF_LEADER,
-                    MUTE_LEADER,
-                    CLIENTS_ONLY,
-                    PEERS_ONLY,
-                    CONTROL_CUT_OFF,
-                    PACKET_LOSS,
-                    PACKET_DELAY,
-                    SLOW_LINK,
-                    FLAPPING_LINK ->
-                    network.orElseThrow().make(kind);
             case SPLIT -> orders.split();
             case MERGE -> orders.merge();
             case TRANSFER -> orders.transfer();
@@ -130,8 +126,9 @@ final class FaultFactory {
             case POWER_CUT -> machine.powerCut(disks(), List.of(aim.node()));
             case POWER_CUT_ALL -> machine.powerCut(disks(), cluster.nodes());
             case ARCHIVE_OUTAGE -> machine.archiveOutage(cluster.archive());
-            case UPGRADE, TLS_ROLLOUT ->
-                    throw new IllegalArgumentException(kind + " has its own sequence");
+            case ZONE_LOST -> zones.lost();
+            case ZONE_ISOLATED -> zones.isolated();
+            default -> throw new IllegalArgumentException(kind + " has its own sequence");
         };
     }
 }

@@ -70,6 +70,10 @@ public enum FaultKind {
     POWER_CUT(Needs.LOOP_DISKS, "a node loses power and its unsynced data"),
     POWER_CUT_ALL(Needs.LOOP_DISKS, "all nodes lose power at once"),
     ARCHIVE_OUTAGE(Needs.NOTHING, "every access to the backup archive fails"),
+    REGION_CUT(Needs.REGIONS, "links between regions are cut, in one direction or both"),
+    REGION_SLOW(Needs.REGIONS, "links between regions are delayed by up to 3 s"),
+    ZONE_LOST(Needs.ZONES, "kill -9 of all servers in one zone of a stretched cluster"),
+    ZONE_ISOLATED(Needs.ZONES, "one zone of a stretched cluster is cut off"),
     UPGRADE(Needs.OTHER_BUILD, "a server switches to another build"),
     TLS_ROLLOUT(Needs.NOTHING, "a step of switching TLS on or of rotating the authority");
 
@@ -82,6 +86,8 @@ public enum FaultKind {
         CGROUPS,
         FAKETIME,
         LOOP_DISKS,
+        REGIONS,
+        ZONES,
         OTHER_BUILD
     }
 
@@ -111,7 +117,9 @@ public enum FaultKind {
     public boolean mayMeet(FaultKind other) {
         boolean noControlPlane =
                 this == KILL_EVERYTHING || this == KILL_CONTROL_PLANES || this == HALVES;
-        return !destroys() && !(noControlPlane && other == KILL_CONTROL_LEADER);
+        return !destroys()
+                && needs != Needs.ZONES
+                && !(noControlPlane && other == KILL_CONTROL_LEADER);
     }
 
     /// How many of a partition's three replicas the fault may disable at once; two leave no quorum.
@@ -129,7 +137,9 @@ public enum FaultKind {
                     MOVE,
                     DRAIN,
                     DRAIN_OUT,
-                    ARCHIVE_OUTAGE ->
+                    ARCHIVE_OUTAGE,
+                    REGION_CUT,
+                    REGION_SLOW ->
                     0;
             case KILL_MAJORITY,
                     KILL_ALL_NODES,

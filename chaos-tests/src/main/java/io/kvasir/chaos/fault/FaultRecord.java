@@ -15,6 +15,12 @@ public record FaultRecord(
         long healedNanos,
         String detail,
         Optional<String> failure) {
+    /// This record with the name of a region before its target.
+    public FaultRecord in(String region) {
+        return new FaultRecord(
+                kind, region + " " + target, injectedNanos, healedNanos, detail, failure);
+    }
+
     /// Whether the server is among the fault's targets.
     public boolean names(String server) {
         return List.of(target.split("[ ,;|]+")).contains(server);

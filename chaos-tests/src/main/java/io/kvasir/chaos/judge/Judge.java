@@ -38,14 +38,13 @@ public final class Judge {
         verdicts.put("bank-sum", BankSum.check(recorder.balances(), evidence.bankTotal()));
         verdicts.put(
                 "page-completeness", PageCompleteness.check(recorder.inserts(), recorder.pages()));
-        verdicts.put(
-                "server-errors",
-                ServerErrors.check(
-                        recorder.events().size(),
-                        recorder.internalAnswers(),
+        verdicts.putAll(
+                servers(
+                        recorder,
+                        recorder.probes(),
                         evidence.complaints(),
-                        evidence.faults()));
-        verdicts.put("service", Service.check(recorder.probes(), evidence.faults()));
+                        evidence.faults(),
+                        evidence.lacks()));
         if (!recorder.expiryReads().isEmpty()) {
             verdicts.put("expiry", ExpiryTimes.check(recorder.expiryReads(), evidence.faults()));
         }
@@ -55,7 +54,7 @@ public final class Judge {
         }
         recorder.compared()
                 .forEach((checker, compared) -> verdicts.put(checker, compared(compared)));
-        verdicts.put("liveness", liveness(evidence));
+
         verdicts.replaceAll((_, verdict) -> nothingChecked(verdict));
         evidence.unread()
                 .forEach((checker, what) ->
@@ -66,7 +65,24 @@ public final class Judge {
         return new Judgement(verdicts);
     }
 
-    private static Verdict nothingChecked(Verdict verdict) {
+    /// The verdicts on one cluster's errors, availability and recovery.
+    public static Map<String, Verdict> servers(
+            Recorder recorder,
+            List<Recorder.Probe> probes,
+            List<Complaint> complaints,
+            List<FaultRecord> faults,
+            Optional<String> lacks) {
+        return Map.of(
+                "server-errors",
+                ServerErrors.check(
+                        recorder.events().size(), recorder.internalAnswers(), complaints, faults),
+                "service",
+                nothingChecked(Service.check(probes, faults)),
+                "liveness",
+                liveness(faults, lacks));
+    }
+
+    static Verdict nothingChecked(Verdict verdict) {
         return verdict instanceof Verdict.Holds(long checked) && checked == 0
                 ? new Verdict.Undecided("there was nothing to check")
                 : verdict;
@@ -78,9 +94,9 @@ public final class Judge {
                 : new Verdict.Violated(compared.wrong().getFirst(), compared.wrong());
     }
 
-    private static Verdict liveness(Evidence evidence) {
+    private static Verdict liveness(List<FaultRecord> faults, Optional<String> lacks) {
         List<String> failures =
-                evidence.faults().stream()
+                faults.stream()
                         .filter(fault -> fault.failure().isPresent())
                         .map(fault ->
                                 fault.kind()
@@ -89,14 +105,13 @@ public final class Judge {
                                         + ": "
                                         + fault.failure().orElse(""))
                         .toList();
-        if (evidence.lacks().isPresent()) {
+        if (lacks.isPresent()) {
             return new Verdict.Violated(
-                    "the cluster did not recover after the faults were healed: "
-                            + evidence.lacks().get(),
+                    "the cluster did not recover after the faults were healed: " + lacks.get(),
                     failures);
         }
         return failures.isEmpty()
-                ? new Verdict.Holds(1 + evidence.faults().size())
+                ? new Verdict.Holds(1 + faults.size())
                 : new Verdict.Violated("a fault could not be healed", failures);
     }
 }

@@ -3,9 +3,9 @@ package io.kvasir.chaos.report;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.chaos.fault.FaultRecord;
-import io.kvasir.chaos.judge.Judge;
 import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.testkit.history.FinalItem;
+import io.kvasir.testkit.history.History;
 import io.kvasir.testkit.history.ListTransaction;
 import io.kvasir.testkit.history.MapObservation;
 import io.kvasir.testkit.history.Operation;
@@ -34,38 +34,39 @@ final class HistoryJson {
         void write(JsonGenerator json) throws IOException;
     }
 
-    static void write(Writer out, long startNanos, Judge.Evidence evidence) throws IOException {
+    static void write(Writer out, long startNanos, History history, Recorder recorder)
+            throws IOException {
         HistoryJson lines = new HistoryJson(out, startNanos);
-        for (Operation operation : evidence.history().operations()) {
+        for (Operation operation : history.operations()) {
             lines.operation(operation);
         }
-        for (ListTransaction transaction : evidence.history().transactions()) {
+        for (ListTransaction transaction : history.transactions()) {
             lines.transaction(transaction);
         }
-        for (Recorder.Balances read : evidence.recorder().balances()) {
+        for (Recorder.Balances read : recorder.balances()) {
             lines.line("bank-read", read.invokedNanos(), read.completedNanos(), read.amounts());
         }
-        for (Recorder.Insert insert : evidence.recorder().inserts()) {
+        for (Recorder.Insert insert : recorder.inserts()) {
             lines.line(
                     "insert",
                     insert.invokedNanos(),
                     insert.completedNanos(),
                     List.of(insert.collection(), insert.key()));
         }
-        for (Recorder.PageRead page : evidence.recorder().pages()) {
+        for (Recorder.PageRead page : recorder.pages()) {
             lines.line(
                     page.kind(),
                     page.invokedNanos(),
                     page.completedNanos(),
                     List.of(page.collection(), page.stalenessMs(), page.keys()));
         }
-        for (MapObservation map : evidence.history().maps()) {
+        for (MapObservation map : history.maps()) {
             lines.line("map", map.atNanos(), map.atNanos(), List.of(map.source(), map.tiles()));
         }
-        for (FinalItem item : evidence.history().finalItems()) {
+        for (FinalItem item : history.finalItems()) {
             lines.line("final-item", startNanos, startNanos, List.of(item));
         }
-        for (ReplicaChecksum replica : evidence.history().checksums()) {
+        for (ReplicaChecksum replica : history.checksums()) {
             lines.line("replica", startNanos, startNanos, List.of(replica));
         }
     }

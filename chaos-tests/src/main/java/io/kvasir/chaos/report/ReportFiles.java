@@ -1,6 +1,7 @@
 package io.kvasir.chaos.report;
 
-import io.kvasir.chaos.judge.Judge;
+import io.kvasir.chaos.workload.Recorder;
+import io.kvasir.testkit.history.History;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,13 +12,13 @@ import java.nio.file.Path;
 public final class ReportFiles {
     private ReportFiles() {}
 
-    public static void write(Path folder, RunSummary summary, Judge.Evidence evidence)
+    public static void write(Path folder, RunSummary summary, History history, Recorder recorder)
             throws IOException {
         Files.createDirectories(folder);
         Files.writeString(folder.resolve("index.html"), HtmlPage.of(summary));
         Files.writeString(folder.resolve("verdict.json"), VerdictJson.of(summary) + "\n");
         try (BufferedWriter out = Files.newBufferedWriter(folder.resolve("history.jsonl"))) {
-            HistoryJson.write(out, summary.startNanos(), evidence);
+            HistoryJson.write(out, summary.startNanos(), history, recorder);
         }
         try (BufferedWriter out = Files.newBufferedWriter(folder.resolve("faults.jsonl"))) {
             HistoryJson.writeFaults(out, summary.startNanos(), summary.faults());

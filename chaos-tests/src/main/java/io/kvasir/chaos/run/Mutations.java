@@ -167,7 +167,8 @@ public final class Mutations {
                         ITEMS,
                         List.of(mutation.option()),
                         Optional.empty(),
-                        /* tlsRollout= */ false);
+                        /* tlsRollout= */ false,
+                        Topology.ONE_REGION);
         Judgement judgement = new VerifyRun(options, line -> log.accept("  " + line)).run();
         return judgement.verdicts().entrySet().stream()
                 .filter(each -> !OF_THE_SERVERS.contains(each.getKey()))

@@ -1,6 +1,10 @@
 package io.kvasir.chaos.run;
 
+import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.chaos.fault.FaultKind;
+import io.kvasir.chaos.workload.WorkloadPlan;
+import io.kvasir.cli.local.Build;
+import io.kvasir.cli.local.LocalLayout;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.testkit.Seed;
 import java.nio.file.Path;
@@ -31,7 +35,10 @@ public record VerifyOptions(
         int items,
         List<String> unsafe,
         Optional<Path> upgradeFrom,
-        boolean tlsRollout) {
+        boolean tlsRollout,
+        Topology topology) {
+    private static final int TABLES = 4;
+    private static final int TRANSACTION_CLIENTS = 2;
     private static final double MINUTES_MAX = 24 * 60;
     private static final int NODES_MIN = 3;
     private static final int NODES_MAX = 9;
@@ -57,6 +64,37 @@ public record VerifyOptions(
             throw new InvalidArgumentException(
                     "tls-rollout cannot be combined with --cluster or --backend containers");
         }
+        if (topology.hasRegions()
+                && (!given.isEmpty()
+                        || upgradeFrom.isPresent()
+                        || tlsRollout
+                        || backend == BackendKind.CONTAINERS)) {
+            throw new InvalidArgumentException(
+                    "regions and stretched cannot be combined with --cluster, --upgrade-from,"
+                            + " --tls-rollout or --backend containers");
+        }
+        if (topology.stretched() && (backend != BackendKind.NAMESPACES || nodes != NODES_MIN)) {
+            throw new InvalidArgumentException(
+                    "stretched requires --nodes 3 and --backend namespaces, which needs root");
+        }
+    }
+
+    WorkloadPlan plan() {
+        String prefix = "verify-" + Long.toHexString(seed.fork("tables").value()) + "-";
+        return new WorkloadPlan(
+                seed, prefix, TABLES, clients, TRANSACTION_CLIENTS, operationsPerSecond, items);
+    }
+
+    OwnCluster createCluster(Path folder, LocalLayout layout) {
+        boolean needsDisks =
+                faults.stream().anyMatch(kind -> kind.needs() == FaultKind.Needs.LOOP_DISKS);
+        return OwnCluster.create(
+                folder,
+                layout,
+                backend.make(),
+                needsDisks,
+                unsafe,
+                upgradeFrom.map(Build::in).orElse(Build.present()));
     }
 
     public long durationNanos() {
@@ -70,7 +108,7 @@ public record VerifyOptions(
         if (given.isEmpty()) {
             command.append(" --faults ").append(faultsText);
             command.append(" --backend ").append(backend.word());
-            command.append(" --nodes ").append(nodes);
+            command.append(" --nodes ").append(nodes).append(topology.flags());
             upgradeFrom.ifPresent(folder -> command.append(" --upgrade-from ").append(folder));
             command.append(tlsRollout ? " --tls-rollout" : "");
         } else {

@@ -17,7 +17,7 @@ import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.chaos.workload.Workload;
 import io.kvasir.chaos.workload.WorkloadPlan;
 import io.kvasir.cli.local.Build;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.cli.local.LocalLayout;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
@@ -30,13 +30,12 @@ import java.util.function.Consumer;
 
 /// One run: a workload under faults, then healing, a final read of all data, and the checks.
 public final class VerifyRun {
-    private static final int TABLES = 4;
-    private static final int TRANSACTION_CLIENTS = 2;
+    static final String VERSION = "Kvasir 0.3.0-SNAPSHOT";
+    private static final int CONTROL_PLANES = 3;
+    private static final int ROUTERS = 2;
 
     /// The time allowed from healing the last fault until the cluster is fully healthy.
-    private static final long WHOLE_MILLIS_MAX = 120_000;
-
-    private static final int LOG_END_CHARS = 20_000;
+    static final long WHOLE_MILLIS_MAX = 120_000;
 
     private final VerifyOptions options;
     private final Consumer<String> log;
@@ -56,36 +55,33 @@ public final class VerifyRun {
         if (!options.given().isEmpty()) {
             return against(options.given(), options.given(), Optional.empty());
         }
+        if (options.topology().clusters() > 1) {
+            return new RegionsRun(options, log).run();
+        }
         try (OwnCluster cluster =
-                OwnCluster.start(
-                        options.work(),
-                        options.nodes(),
-                        options.backend().make(),
-                        needsDisks(),
-                        options.unsafe(),
-                        options.upgradeFrom().map(Build::in).orElse(Build.present()))) {
+                options.createCluster(
+                        options.work(), LocalLayout.of(CONTROL_PLANES, options.nodes(), ROUTERS))) {
+            if (options.topology().stretched()) {
+                cluster.stretch(Topology.REGIONS, options.topology().delay());
+            }
+            cluster.start();
             return against(
                     cluster.endpoints(), cluster.controlPlaneAddresses(), Optional.of(cluster));
         }
     }
 
-    private boolean needsDisks() {
-        return options.faults().stream()
-                .anyMatch(kind -> kind.needs() == FaultKind.Needs.LOOP_DISKS);
+    static void requireHealthy(ClusterWatch watch) {
+        Optional<String> lacks = watch.awaitWhole(WHOLE_MILLIS_MAX, 0);
+        if (lacks.isPresent()) {
+            throw new IllegalStateException(
+                    "the cluster is not healthy before the run: " + lacks.get());
+        }
     }
 
     private Judgement against(
             List<String> endpoints, List<String> mapSources, Optional<OwnCluster> cluster)
             throws Exception {
-        WorkloadPlan plan =
-                new WorkloadPlan(
-                        options.seed(),
-                        "verify-" + Long.toHexString(options.seed().fork("tables").value()) + "-",
-                        TABLES,
-                        options.clients(),
-                        TRANSACTION_CLIENTS,
-                        options.operationsPerSecond(),
-                        options.items());
+        WorkloadPlan plan = options.plan();
         try (connections;
                 RoutingCore core =
                         RoutingCore.start(
@@ -100,11 +96,7 @@ public final class VerifyRun {
                                 connections,
                                 core,
                                 recorder)) {
-            Optional<String> before = watch.awaitWhole(WHOLE_MILLIS_MAX, 0);
-            if (before.isPresent()) {
-                throw new IllegalStateException(
-                        "the cluster is not healthy before the run: " + before.get());
-            }
+            requireHealthy(watch);
             workload.prepare(options.upgradeFrom().isEmpty());
             return new Running(watch, copies, workload, cluster).judged();
         }
@@ -185,7 +177,8 @@ public final class VerifyRun {
             log.accept("final reads finished; running the checkers");
             Judge.Evidence evidence = evidence(read, replicas, lacks);
             Judgement judgement = Judge.judge(evidence);
-            ReportFiles.write(options.report(), summary(start, end, judgement), evidence);
+            ReportFiles.write(
+                    options.report(), summary(start, end, judgement), evidence.history(), recorder);
             if (cluster.isEmpty()) {
                 workload.removeTables();
             }
@@ -193,11 +186,9 @@ public final class VerifyRun {
         }
 
         private Optional<String> healed() throws InterruptedException {
-            try {
-                driver.ifPresent(FaultDriver::revive);
-                cluster.ifPresent(OwnCluster::allRunning);
-            } catch (IllegalStateException e) {
-                return Optional.of(String.valueOf(e.getMessage()));
+            Optional<String> stopped = driver.flatMap(FaultDriver::startAll);
+            if (stopped.isPresent()) {
+                return stopped;
             }
             workload.finishBackups();
             return driver.isPresent()
@@ -240,7 +231,7 @@ public final class VerifyRun {
             SequencedMap<FaultKind, String> notRun =
                     driver.map(FaultDriver::notRun).orElse(new LinkedHashMap<>());
             return new RunSummary(
-                    "Kvasir 0.3.0-SNAPSHOT",
+                    VERSION,
                     options.seed(),
                     options.replay(Optional.empty()),
                     cluster.map(own -> own.backend().name()).orElse("a given cluster"),
@@ -251,15 +242,7 @@ public final class VerifyRun {
                     faults(),
                     notRun,
                     watch.looks(),
-                    logEnds());
-        }
-
-        private SequencedMap<String, String> logEnds() {
-            SequencedMap<String, String> ends = new LinkedHashMap<>();
-            for (ServerProcess server : cluster.map(OwnCluster::all).orElse(List.of())) {
-                ends.put(server.name(), server.logTail(LOG_END_CHARS));
-            }
-            return ends;
+                    cluster.map(OwnCluster::logTails).orElseGet(LinkedHashMap::new));
         }
     }
 }

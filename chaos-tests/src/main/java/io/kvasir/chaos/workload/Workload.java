@@ -19,10 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /// All clients of a run, and the tables that they use.
 public final class Workload implements AutoCloseable {
@@ -38,7 +36,6 @@ public final class Workload implements AutoCloseable {
     private static final int TABLES_WITH_STREAM = 2;
 
     private static final int LAST_ATTEMPTS_MAX = 6;
-    private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private final WorkloadPlan plan;
     private final List<String> endpoints;
@@ -50,8 +47,7 @@ public final class Workload implements AutoCloseable {
     private final List<String> tables = new ArrayList<>();
     private final List<AccessPath> paths = new ArrayList<>();
     private final List<DynamoDbCaller> callers = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
-    private final AtomicReference<@Nullable Throwable> bug = new AtomicReference<>();
+    private final ClientThreads threads;
     private final KeyPool keys;
     private final ListKeys lists;
     private final BankClient bank;
@@ -65,7 +61,6 @@ public final class Workload implements AutoCloseable {
     private final CacheClients cached;
     private Optional<StreamClient> streams = Optional.empty();
     private boolean isLatest;
-    private volatile boolean stopping;
 
     /// @param endpoints the routers' gRPC addresses
     /// @param dynamoDbEndpoints the routers' DynamoDB addresses; if empty, that API is not used
@@ -78,6 +73,10 @@ public final class Workload implements AutoCloseable {
             RoutingCore core,
             Recorder recorder) {
         this.plan = plan;
+        this.threads =
+                new ClientThreads(
+                        plan.clients() + plan.transactionClients() + OTHER_CLIENTS,
+                        plan.operationsPerSecond());
         this.endpoints = List.copyOf(endpoints);
         this.dynamoDbEndpoints = List.copyOf(dynamoDbEndpoints);
         this.connections = connections;
@@ -226,19 +225,20 @@ public final class Workload implements AutoCloseable {
         Seed seed = plan.seed().fork("clients");
         for (int i = 0; i < plan.clients(); i++) {
             RandomGenerator own = seed.random("item-" + i);
-            run("item-" + i, own, itemClient(i, own));
+            threads.start("item-" + i, own, itemClient(i, own));
         }
         if (!dynamoDbEndpoints.isEmpty()) {
             RandomGenerator own = seed.random("lists");
-            run(
+            threads.start(
                     "tables",
                     seed.random("tables"),
                     new TableClient(plan.prefix() + "life-", dynamoDb(), recorder));
-            run("lists", own, new DynamoDbListClient(1500, dynamoDb(), lists, own, recorder));
+            threads.start(
+                    "lists", own, new DynamoDbListClient(1500, dynamoDb(), lists, own, recorder));
         }
         for (int i = 0; i < plan.transactionClients(); i++) {
             RandomGenerator own = seed.random("transactions-" + i);
-            run(
+            threads.start(
                     "transactions-" + i,
                     own,
                     new TransactionClient(1000 + i, core.data(), lists, own, recorder, timeout()));
@@ -247,24 +247,25 @@ public final class Workload implements AutoCloseable {
             AccessPath path = new RouterPath(connect(TIMEOUT), recorder);
             paths.add(path);
             ItemPlace place = new ItemPlace(table, "probe");
-            run("probe", seed.random(table), new ProbeClient(place, path, recorder));
+            threads.start("probe", seed.random(table), new ProbeClient(place, path, recorder));
         }
         AccessPath shared = new DirectPath(core.data(), timeout(), recorder);
         RandomGenerator hot = seed.random("hot key");
-        run("hot-key", hot, new HotKeyClient(3000, shared, keys, hot, recorder));
-        run("bank", seed.random("bank pauses"), bank);
-        run("throttles", seed.random("throttle pauses"), throttled);
-        run("data", seed.random("data pauses"), dataSet);
-        run("collections", seed.random("collection pauses"), collections);
+        threads.start("hot-key", hot, new HotKeyClient(3000, shared, keys, hot, recorder));
+        threads.start("bank", seed.random("bank pauses"), bank);
+        threads.start("throttles", seed.random("throttle pauses"), throttled);
+        threads.start("data", seed.random("data pauses"), dataSet);
+        threads.start("collections", seed.random("collection pauses"), collections);
         List<Step> caching = cached.steps(seed::random);
         for (int i = 0; i < caching.size(); i++) {
-            run("caches-" + i, seed.random("cache pauses " + i), caching.get(i));
+            threads.start("caches-" + i, seed.random("cache pauses " + i), caching.get(i));
         }
         if (isLatest) {
-            run("expiry", seed.random("expiry pauses"), expiring);
-            run("indexes", seed.random("index pauses"), indexed);
+            threads.start("expiry", seed.random("expiry pauses"), expiring);
+            threads.start("indexes", seed.random("index pauses"), indexed);
         }
-        streams.ifPresent(readers -> run("streams", seed.random("stream pauses"), readers));
+        streams.ifPresent(
+                readers -> threads.start("streams", seed.random("stream pauses"), readers));
     }
 
     /// Starts backing up and restoring the bank. All routers must have an archive.
@@ -301,42 +302,11 @@ public final class Workload implements AutoCloseable {
         return caller;
     }
 
-    private void run(String name, RandomGenerator random, Step step) {
-        int threadsOfRate = plan.clients() + plan.transactionClients() + OTHER_CLIENTS;
-        long meanNanos = NANOS_PER_SECOND * threadsOfRate / plan.operationsPerSecond();
-        threads.add(
-                Thread.ofVirtual()
-                        .name("workload-" + name)
-                        .start(() -> {
-                            try {
-                                while (!stopping) {
-                                    step.run();
-                                    pause((long) (random.nextDouble() * 2 * meanNanos));
-                                }
-                            } catch (InterruptedException e) {
-                                // It was stopped.
-                            } catch (RuntimeException | Error e) {
-                                bug.compareAndSet(null, e);
-                            }
-                        }));
-    }
-
-    private static void pause(long nanos) throws InterruptedException {
-        Thread.sleep(Duration.ofNanos(nanos));
-    }
-
     /// Waits for every client to finish its current step.
     ///
     /// @throws IllegalStateException if a client failed for a reason unrelated to the cluster
     public void stop() throws InterruptedException {
-        stopping = true;
-        for (Thread thread : threads) {
-            thread.join();
-        }
-        Throwable failed = bug.get();
-        if (failed != null) {
-            throw new IllegalStateException("a client of the workload failed", failed);
-        }
+        threads.stop();
     }
 
     /// The final state after the run.
@@ -441,7 +411,7 @@ public final class Workload implements AutoCloseable {
 
     @Override
     public void close() {
-        stopping = true;
+        threads.close();
         paths.forEach(AccessPath::close);
         callers.forEach(DynamoDbCaller::close);
         backups.close();

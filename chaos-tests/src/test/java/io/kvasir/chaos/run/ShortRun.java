@@ -38,7 +38,8 @@ record ShortRun(Seed seed, Path report) {
                         5_000,
                         List.of(),
                         Optional.empty(),
-                        /* tlsRollout= */ false);
+                        /* tlsRollout= */ false,
+                        Topology.ONE_REGION);
         Judgement judgement = new VerifyRun(options, told::add).run();
         assertThat(judgement.passes())
                 .as("seed %s, %s; %s", SEED, judgement.verdicts(), told)

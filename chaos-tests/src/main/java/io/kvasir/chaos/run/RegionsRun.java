@@ -1,0 +1,202 @@
+package io.kvasir.chaos.run;
+
+import io.kvasir.chaos.cluster.ClusterWatch;
+import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.OwnRegions;
+import io.kvasir.chaos.fault.FaultDriver;
+import io.kvasir.chaos.fault.FaultKind;
+import io.kvasir.chaos.fault.FaultRecord;
+import io.kvasir.chaos.fault.LinkFaults;
+import io.kvasir.chaos.judge.Judge;
+import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.LastWriterWins;
+import io.kvasir.chaos.report.ReportFiles;
+import io.kvasir.chaos.report.RunSummary;
+import io.kvasir.chaos.tls.Connections;
+import io.kvasir.chaos.workload.Recorder;
+import io.kvasir.chaos.workload.RegionWorkload;
+import io.kvasir.chaos.workload.WorkloadPlan;
+import io.kvasir.cli.local.LocalLayout;
+import io.kvasir.routing.RoutingConfig;
+import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.events.RoutingEvents;
+import io.kvasir.testkit.checker.Verdict;
+import io.kvasir.testkit.history.History;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// A run with one cluster in each region and a multi-active table. The regions take turns at the
+/// usual faults, while their links are cut and delayed.
+final class RegionsRun {
+    private final VerifyOptions options;
+    private final Consumer<String> log;
+    private final Recorder recorder = new Recorder();
+    private final List<Region> regions = new ArrayList<>();
+
+    private record Region(
+            String name,
+            OwnCluster cluster,
+            RoutingCore core,
+            ClusterWatch watch,
+            FaultDriver driver) {}
+
+    RegionsRun(VerifyOptions options, Consumer<String> log) {
+        this.options = options;
+        this.log = log;
+    }
+
+    Judgement run() throws Exception {
+        WorkloadPlan plan = options.plan();
+        try (OwnRegions own = new OwnRegions();
+                Connections connections = new Connections()) {
+            SequencedMap<String, List<String>> endpoints = new LinkedHashMap<>();
+            for (String name : Topology.REGIONS.subList(0, options.topology().clusters())) {
+                // Few processes, but two routers in one region, which take over each other's links.
+                LocalLayout layout =
+                        LocalLayout.of(1, options.nodes(), endpoints.isEmpty() ? 2 : 1);
+                OwnCluster cluster = options.createCluster(options.work().resolve(name), layout);
+                own.add(name, cluster);
+                endpoints.put(name, cluster.endpoints());
+            }
+            own.start();
+            try (RegionWorkload workload = new RegionWorkload(plan, endpoints, recorder)) {
+                own.clusters().forEach((name, cluster) -> watch(name, cluster, connections));
+                return judged(own, workload);
+            } finally {
+                for (Region region : regions) {
+                    region.watch().close();
+                    region.core().close();
+                }
+            }
+        }
+    }
+
+    private void watch(String name, OwnCluster cluster, Connections connections) {
+        RoutingCore core =
+                RoutingCore.start(
+                        RoutingConfig.of(cluster.controlPlaneAddresses()),
+                        RoutingEvents.NONE,
+                        connections);
+        ClusterWatch watch = new ClusterWatch(core);
+        List<FaultKind> kinds =
+                options.faults().stream()
+                        .filter(kind -> kind.needs() != FaultKind.Needs.REGIONS)
+                        .toList();
+        FaultDriver driver =
+                new FaultDriver(
+                        cluster,
+                        watch,
+                        kinds,
+                        options.seed().fork(name),
+                        line -> log.accept(name + " " + line));
+        regions.add(new Region(name, cluster, core, watch, driver));
+        VerifyRun.requireHealthy(watch);
+    }
+
+    private Judgement judged(OwnRegions own, RegionWorkload workload) throws Exception {
+        regions.getFirst()
+                .driver()
+                .notRun()
+                .forEach((kind, reason) -> log.accept(kind + " not run: " + reason));
+        long start = System.nanoTime();
+        log.accept("the workload begins, seed " + options.seed());
+        workload.start();
+        log.accept("all replicas are active");
+        List<FaultRecord> linkFaults = injectFaults(own);
+        log.accept("workload finished; waiting for the regions to converge");
+        workload.stop();
+        long end = System.nanoTime();
+        List<Optional<String>> lacks = regions.stream().map(RegionsRun::healed).toList();
+        History history = History.of(recorder.operations());
+        SequencedMap<String, Verdict> verdicts =
+                LastWriterWins.check(history, workload.readAtRest());
+        for (int i = 0; i < regions.size(); i++) {
+            Region region = regions.get(i);
+            Judge.servers(
+                            recorder,
+                            workload.probes(i),
+                            region.cluster().logs().complaints(),
+                            region.driver().records(),
+                            lacks.get(i))
+                    .forEach((checker, verdict) ->
+                            verdicts.put(region.name() + "/" + checker, verdict));
+        }
+        Judgement judgement = new Judgement(verdicts);
+        ReportFiles.write(
+                options.report(), summary(start, end, judgement, linkFaults), history, recorder);
+        return judgement;
+    }
+
+    /// @return the faults of the links
+    private List<FaultRecord> injectFaults(OwnRegions own) throws Exception {
+        long until = System.nanoTime() + options.durationNanos();
+        LinkFaults links =
+                new LinkFaults(
+                        own.links(),
+                        options.topology().delay(),
+                        options.seed().random("links"),
+                        log);
+        List<FaultKind> kinds =
+                options.faults().stream()
+                        .filter(kind -> kind.needs() == FaultKind.Needs.REGIONS)
+                        .toList();
+        FutureTask<List<FaultRecord>> linkFaults = new FutureTask<>(() -> links.run(kinds, until));
+        Thread.ofVirtual().name("link-faults").start(linkFaults);
+        try {
+            int turn = 0;
+            while (regions.get(turn).driver().runOne(until)) {
+                regions.forEach(region -> region.driver().revive());
+                turn = (turn + 1) % regions.size();
+            }
+            TimeUnit.NANOSECONDS.sleep(until - System.nanoTime());
+            return linkFaults.get();
+        } finally {
+            linkFaults.cancel(true);
+        }
+    }
+
+    /// A region is never idle, because its links keep saving their positions.
+    private static Optional<String> healed(Region region) {
+        return region.driver()
+                .startAll()
+                .or(() ->
+                        region.driver()
+                                .awaitWhole(
+                                        VerifyRun.WHOLE_MILLIS_MAX,
+                                        FaultDriver.ENTRIES_BEHIND_MAX));
+    }
+
+    private RunSummary summary(
+            long start, long end, Judgement judgement, List<FaultRecord> linkFaults) {
+        List<FaultRecord> faults = new ArrayList<>(linkFaults);
+        SequencedMap<String, String> logs = new LinkedHashMap<>();
+        for (Region region : regions) {
+            region.driver().records().forEach(fault -> faults.add(fault.in(region.name())));
+            region.cluster()
+                    .logTails()
+                    .forEach((server, tail) -> logs.put(region.name() + " " + server, tail));
+        }
+        faults.sort(Comparator.comparingLong(FaultRecord::injectedNanos));
+        Region first = regions.getFirst();
+        return new RunSummary(
+                VerifyRun.VERSION,
+                options.seed(),
+                options.replay(Optional.empty()),
+                first.cluster().backend().name(),
+                start,
+                end,
+                judgement,
+                recorder.events(),
+                faults,
+                first.driver().notRun(),
+                first.watch().looks(),
+                logs);
+    }
+}

@@ -1,0 +1,58 @@
+package io.kvasir.chaos.workload;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// The threads of a workload's clients, which repeat their steps with random pauses.
+final class ClientThreads implements AutoCloseable {
+    private final long pauseNanosMean;
+    private final List<Thread> threads = new ArrayList<>();
+    private final AtomicReference<@Nullable Throwable> bug = new AtomicReference<>();
+    private volatile boolean stopping;
+
+    /// @param stepsPerSecond the maximum rate of that many clients together
+    ClientThreads(int clients, int stepsPerSecond) {
+        pauseNanosMean = TimeUnit.SECONDS.toNanos(clients) / stepsPerSecond;
+    }
+
+    void start(String name, RandomGenerator random, Step step) {
+        threads.add(Thread.ofVirtual().name("workload-" + name).start(() -> repeat(random, step)));
+    }
+
+    private void repeat(RandomGenerator random, Step step) {
+        try {
+            while (!stopping) {
+                step.run();
+                Thread.sleep(Duration.ofNanos((long) (random.nextDouble() * 2 * pauseNanosMean)));
+            }
+        } catch (InterruptedException e) {
+            // It was stopped.
+        } catch (RuntimeException | Error e) {
+            bug.compareAndSet(null, e);
+        }
+    }
+
+    /// Waits for every client to finish its current step.
+    ///
+    /// @throws IllegalStateException if a client failed for a reason unrelated to the cluster
+    void stop() throws InterruptedException {
+        stopping = true;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        Throwable failed = bug.get();
+        if (failed != null) {
+            throw new IllegalStateException("a client of the workload failed", failed);
+        }
+    }
+
+    @Override
+    public void close() {
+        stopping = true;
+    }
+}
