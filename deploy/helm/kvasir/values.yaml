@@ -109,6 +109,34 @@ routers:
   # For example {audit: writes, encrypted-volumes: true}. The audit log is part of the pod's log.
   settings: {}
 
+# Stores for backups, exports and imports. The first is the default.
+#
+#   archives:
+#     - name: backups
+#       location: s3://bucket/prefix?region=eu-west-1
+#       credentialsSecret: s3     # its key `credentials` is an AWS credentials file
+#       keySecret: archive-key    # optional; its key `key` encrypts backups
+#     - name: shared
+#       claim: nfs                # a ReadWriteMany volume claim, instead of a location
+archives: []
+
+# The clusters that global tables can have replicas in. This cluster's region is `routers.settings.dynamodb-region`, and an entry
+# for it is ignored.
+#
+#   regions:
+#     eu-west-1:
+#       routers: ["kvasir.eu.example.net:7400"]
+#       authoritySecret: eu-ca    # its key `ca.crt` verifies those routers; by default, the public authorities do
+#       credentialsSecret: eu     # its key `credentials` is one line with an access key id and its secret
+#       plaintext: false          # true, without the secrets, for trials
+regions: {}
+
+# One cluster over three regions, for strongly consistent global tables. Requires Kubernetes 1.35.
+stretched:
+  # The three values of the machines' label. `controlPlane.settings.leader-zone` prefers one for leaders.
+  regions: []
+  topologyKey: topology.kubernetes.io/region
+
 # Named URLs that receive table changes. Each runs `kvasir stream run TABLE --group GROUP --url URL`.
 #
 #   triggers:

@@ -45,7 +45,14 @@ annotations:
 {{- end }}
 
 {{- define "kvasir.pod" -}}
+{{- $regions := (.root.Values.stretched | default dict).regions }}
+{{- $zoneLabel := include "kvasir.zoneLabel" .root -}}
 affinity:
+  {{- with $regions }}
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms: [{matchExpressions: [{key: {{ $zoneLabel }}, operator: In, values: {{ toJson . }}}]}]
+  {{- end }}
   podAntiAffinity:
     {{- $others := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "kvasir.selector" . | fromYaml)) }}
     {{- if .values.oneToAMachine }}
@@ -56,7 +63,10 @@ affinity:
       - {weight: 100, podAffinityTerm: {{ toJson $others }}}
     {{- end }}
 topologySpreadConstraints:
-  {{- $zones := dict "maxSkew" 1 "topologyKey" "topology.kubernetes.io/zone" "whenUnsatisfiable" "ScheduleAnyway" }}
+  {{- $zones := dict "maxSkew" 1 "topologyKey" $zoneLabel "whenUnsatisfiable" "ScheduleAnyway" }}
+  {{- if and $regions (has .part (list "node" "control-plane")) }}
+    {{- $zones = merge (dict "whenUnsatisfiable" "DoNotSchedule" "minDomains" (len $regions)) $zones }}
+  {{- end }}
   {{- $selector := dict "matchLabels" (include "kvasir.selector" . | fromYaml) }}
   {{- range .values.topologySpreadConstraints | default (list $zones) }}
   - {{ hasKey . "labelSelector" | ternary . (merge (dict "labelSelector" $selector) .) | toJson }}
@@ -102,7 +112,7 @@ env:
     valueFrom: {fieldRef: {fieldPath: metadata.name}}
   # Kubernetes 1.35 and later copy this label from the machine; earlier versions leave it empty.
   - name: ZONE
-    valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+    valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ include "kvasir.zoneLabel" .root }}']"}}
   {{- with .values.heap }}
   - name: KVASIR_HEAP
     value: {{ . | quote }}

@@ -1,4 +1,5 @@
 {{- $part := dict "root" $ "part" "router" "http" 7480 "values" .Values.routers }}
+{{- $links := include "kvasir.links" . | fromJson }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -46,6 +47,9 @@ spec:
   template:
     metadata:
       {{- include "kvasir.podMetadata" $part | nindent 6 }}
+        {{- with $links.peers }}
+        kvasir.io/regions: {{ toYaml . | quote }}
+        {{- end }}
     spec:
       {{- include "kvasir.pod" $part | nindent 6 }}
       containers:
@@ -62,6 +66,7 @@ spec:
             - --dynamodb-credentials=/etc/kvasir/credentials
             {{- end }}
             {{- include "kvasir.secured" (list $part "args") | indent 12 }}
+            {{- include "kvasir.elements" $links.args | indent 12 }}
             {{- include "kvasir.flags" $part.values.settings | nindent 12 }}
           # Requests keep arriving until the endpoint's removal has propagated.
           lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
@@ -72,12 +77,14 @@ spec:
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
             {{- include "kvasir.secured" (list $part "mounts") | indent 12 }}
+            {{- include "kvasir.elements" $links.mounts | indent 12 }}
             {{- with .Values.routers.credentialsSecret }}
             - {name: credentials, mountPath: /etc/kvasir, readOnly: true}
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
         {{- include "kvasir.secured" (list $part "volumes") | indent 8 }}
+        {{- include "kvasir.elements" $links.volumes | indent 8 }}
         {{- with .Values.routers.credentialsSecret }}
         - name: credentials
           secret: {secretName: {{ . }}}

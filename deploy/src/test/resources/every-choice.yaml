@@ -15,7 +15,13 @@ routers:
   credentialsSecret: keys
   service: {annotations: {internal: "true"}, externalTrafficPolicy: Local, type: LoadBalancer}
   ingress: {enabled: true, className: nginx, host: kvasir.example.net, tlsSecret: certificate, annotations: {size: 16m}}
-  settings: {requests-max: "4096", audit: writes, encrypted-volumes: true}
+  settings: {requests-max: "4096", audit: writes, encrypted-volumes: true, dynamodb-region: us}
+archives:
+  - {name: main, location: "s3://bucket/kv?region=eu-west-1", credentialsSecret: s3}
+  - {name: near, claim: nfs, keySecret: sealed}
+regions:
+  us: {routers: ["us.example.net:7400"], plaintext: true}
+  eu: {routers: ["eu.example.net:7400"], authoritySecret: eu-ca, credentialsSecret: eu}
 triggers:
   mails: {table: Orders, url: "http://mails/changes", credentialsSecret: mailer}
   search:

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.marcnuri.helm.LintResult;
 import io.kvasir.control.app.ControlPlaneConfig;
 import io.kvasir.node.app.NodeConfig;
@@ -49,7 +50,7 @@ class ChartTest {
     private static final Pattern GIVEN =
             Pattern.compile(
                     "id|host|bind|data|peers|control-planes|dynamodb-credentials|[a-z]+-port"
-                            + "|users|audit-file|(client-|http-)?tls(-certificate|-key|-authority)?");
+                            + "|archives|regions" + "|users|audit-file|(client-|http-)?tls(-certificate|-key|-authority)?");
 
     private static final Pattern HOST =
             Pattern.compile("[a-z0-9-]+\\.data\\.svc\\.cluster\\.local");
@@ -129,7 +130,25 @@ class ChartTest {
                 .containsEntry("endpoint", "kv:7400");
     }
 
-    @Test
+    @Test void routersMountTheFilesOfArchivesAndRegions() throws IOException {
+JsonNode pod = workload("router").at("/spec/template");
+String links = "/run/kvasir/links/";
+JsonNode regions = new YAMLMapper().readTree(pod.at("/metadata/annotations/kvasir.io~1regions").asText());
+
+assertThat(flags(workload("router")).get("archives").split(",")).containsExactly("main=s3://bucket/kv?region=eu-west-1&credentials=" + links + "archives/main/credentials", "near=file:/mnt/archives/near?key-file=" + links + "archives/near/key");
+assertThat(regions.fieldNames()).toIterable().containsExactly("eu");
+assertThat(Chart.secretFiles(pod.get("spec"))).containsEntry(links + "archives/main/credentials", "s3/credentials").containsEntry(links + "archives/near/key", "sealed/key").containsEntry(links + regions.at("/eu/tls-authority").asText(), "eu-ca/ca.crt").containsEntry(links + regions.at("/eu/credentials").asText(), "eu/credentials");
+}
+
+@Test void stretchedClusterSpreadsStrictlyByRegion() throws IOException {
+List<JsonNode> stretched = render("stretched: {regions: [a, b, c]}");
+
+assertThat(flags(workload(stretched, "control-plane"))).containsEntry("regions", "a,b,c");
+for (String server : List.of("node", "control-plane")) {
+assertThat(workload(stretched, server).toString()).contains("labels['topology.kubernetes.io/region']", "DoNotSchedule").doesNotContain("topology.kubernetes.io/zone"); }
+}
+
+@Test
     void numbersStayAsTheyWereGiven() {
         assertThat(flags(workload("control-plane"))).containsEntry("split-read-units", "20000000");
         assertThat(flags(workload("trigger-search")))
@@ -167,7 +186,7 @@ class ChartTest {
         "tls.mode, require, tls.memberSecret",
         "tls.clientMode, require, tls.routerSecret",
         "users.commandSecret, admin, only over TLS",
-        "nodes.replicas, 2, replication-factor",
+        "nodes.replicas, 2, replication-factor", "archives[0].name, main, needs either location", "archives[0].location, file:/tmp, location", "regions.eu.routers[0], eu:7400, dynamodb-region", "stretched.regions[0], eu, stretched.regions",
         "nodes.heap, 8g, raise the limit to 9516Mi",
         "routers.resources.limits.memory, 1G, routers.heap is 1g",
         "controlPlane.resources.limits.memory, 0.5Gi, controlPlane.heap is 512m",
