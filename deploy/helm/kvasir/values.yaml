@@ -151,10 +151,19 @@ stretched:
 # `resources`, `nodeSelector`, `tolerations`, `priorityClassName` and `topologySpreadConstraints` are as above.
 triggers: {}
 
-# For the Prometheus operator, which selects its monitors by `labels`. With TLS or users, it also gets alert rules.
+# For the Prometheus operator, which selects its monitors and alert rules by `labels`.
 serviceMonitor:
   enabled: false
   interval: 15s
+  labels: {}
+  # The address of a copy of docs/MONITORING.md, for the alerts' runbook links.
+  runbookUrl: ""
+  # The names of alerts to omit.
+  disabledAlerts: []
+
+# A ConfigMap with the dashboard, for Grafana's sidecar. `labels` default to {grafana_dashboard: "1"}.
+dashboard:
+  enabled: false
   labels: {}
 
 # Only this release's pods can reach the internal ports, and only pods in this namespace can reach the routers.

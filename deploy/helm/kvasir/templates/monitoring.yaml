@@ -48,8 +48,10 @@ spec:
     {{- else }}
     - {port: http, path: /metrics, interval: {{ .interval }}}
     {{- end }}
-{{- if or $security.router $security.users }}
-{{- $own := printf "{namespace=%q, service=%q}" $.Release.Namespace (include "kvasir.name" $part) }}
+{{- /* Some collectors install the kind ServiceMonitor alone. */}}
+{{- $kinds := $.Capabilities.APIVersions }}
+{{- if or ($kinds.Has "monitoring.coreos.com/v1/PrometheusRule") (not ($kinds.Has "monitoring.coreos.com/v1/ServiceMonitor")) }}
+{{- $own := printf "namespace=%q, service=%q" $.Release.Namespace (include "kvasir.name" $part) }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -62,23 +64,37 @@ metadata:
     {{- end }}
 spec:
   groups:
-    - name: kvasir-security
-      rules:
-        - alert: KvasirCertificateExpiresSoon
-          expr: kvasir_tls_certificate_remaining_days{{ $own }} < 14
-          for: 10m
-          labels: {severity: critical}
-          annotations: {summary: A certificate in use expires within 14 days. New connections will then fail.}
-        - alert: KvasirCertificateNotReloaded
-          expr: increase(kvasir_tls_reload_failures_total{{ $own }}[5m]) > 0
-          for: 10m
-          labels: {severity: warning}
-          annotations: {summary: A TLS file is invalid. The server uses the previous one and cannot restart.}
-        - alert: KvasirUsersNotReloaded
-          expr: kvasir_users_file_valid{{ $own }} == 0
-          for: 5m
-          labels: {severity: warning}
-          annotations: {summary: The users file is invalid. The server uses the previous one and cannot restart.}
+    {{- $text := $.Files.Get "monitoring/alerts.yaml" | replace `job=~".*kvasir.*"` $own }}
+    {{- with .runbookUrl }}
+      {{- $text = replace "docs/MONITORING.md" . $text }}
+    {{- end }}
+    {{- $disabled := .disabledAlerts | default list }}
+    {{- range $disabled }}
+      {{- if not (contains (printf "alert: %s\n" .) $text) }}
+        {{- fail (printf "serviceMonitor.disabledAlerts names %s, which is not an alert of monitoring/alerts.yaml" .) }}
+      {{- end }}
+    {{- end }}
+    {{- range (fromYaml $text).groups }}
+      {{- $rules := list }}
+      {{- range .rules }}
+        {{- $rules = has .alert $disabled | ternary $rules (append $rules .) }}
+      {{- end }}
+      {{- list (dict "name" .name "rules" $rules) | toYaml | nindent 4 }}
+    {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- if (.Values.dashboard | default dict).enabled }}
+{{- $part := dict "root" $ "part" "dashboard" }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "kvasir.name" $part }}
+  labels:
+    {{- include "kvasir.labels" $part | nindent 4 }}
+    {{- .Values.dashboard.labels | default (dict "grafana_dashboard" "1") | toYaml | nindent 4 }}
+data:
+  kvasir.json: |
+    {{- .Files.Get "monitoring/dashboard.json" | nindent 4 }}
 {{- end }}

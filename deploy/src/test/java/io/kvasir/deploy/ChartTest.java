@@ -356,15 +356,16 @@ assertThat(workload(stretched, server).toString()).contains("labels['topology.ku
     }
 
     @Test
-    void alertsUseDocumentedMetrics() {
-        assertThat(Repository.text(Repository.ROOT.resolve("docs/OPERATIONS.md")))
-                .contains(
-                        only("PrometheusRule").findValuesAsText("expr").stream()
-                                .map(rule ->
-                                        rule.replaceFirst(".*(kvasir_\\w+?)(_total)?\\{.*", "`$1`")
-                                                .replace('_', '.'))
-                                .toList());
-    }
+void shipsTheDistributionsAlertsForItsOwnPodsAndTheDashboard() throws IOException {
+JsonNode rules = only("PrometheusRule");
+List<String> alerts = new YAMLMapper().readTree(CHART_FOLDER.resolve("monitoring/alerts.yaml").toFile()).findValuesAsText("alert");
+alerts.remove("KvasirRequestsSlow");
+
+assertThat(rules.findValuesAsText("alert")).isEqualTo(alerts);
+assertThat(rules.findValuesAsText("expr")).allMatch(query -> query.contains("service=\"kv-metrics\"") && !query.contains("job="));
+assertThat(rules.findValuesAsText("runbook_url")).allMatch(url -> url.startsWith("https://example.net/runbook#kvasir"));
+assertThat(only("ConfigMap").at("/data/kvasir.json").asText()).isEqualToIgnoringWhitespace(Repository.text(CHART_FOLDER.resolve("monitoring/dashboard.json")));
+}
 
     private static List<JsonNode> render(String values) throws IOException {
         return chart.objects(Files.writeString(folder.resolve("given.yaml"), values));
