@@ -21,7 +21,6 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.testkit.Seed;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;

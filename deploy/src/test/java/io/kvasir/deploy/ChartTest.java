@@ -50,7 +50,8 @@ class ChartTest {
     private static final Pattern GIVEN =
             Pattern.compile(
                     "id|host|bind|data|peers|control-planes|dynamodb-credentials|[a-z]+-port"
-                            + "|archives|regions" + "|users|audit-file|(client-|http-)?tls(-certificate|-key|-authority)?");
+                            + "|archives|regions"
+                            + "|users|audit-file|(client-|http-)?tls(-certificate|-key|-authority)?");
 
     private static final Pattern HOST =
             Pattern.compile("[a-z0-9-]+\\.data\\.svc\\.cluster\\.local");
@@ -130,25 +131,41 @@ class ChartTest {
                 .containsEntry("endpoint", "kv:7400");
     }
 
-    @Test void routersMountTheFilesOfArchivesAndRegions() throws IOException {
-JsonNode pod = workload("router").at("/spec/template");
-String links = "/run/kvasir/links/";
-JsonNode regions = new YAMLMapper().readTree(pod.at("/metadata/annotations/kvasir.io~1regions").asText());
+    @Test
+    void routersMountTheFilesOfArchivesAndRegions() throws IOException {
+        JsonNode pod = workload("router").at("/spec/template");
+        String links = "/run/kvasir/links/";
+        JsonNode regions =
+                new YAMLMapper()
+                        .readTree(pod.at("/metadata/annotations/kvasir.io~1regions").asText());
 
-assertThat(flags(workload("router")).get("archives").split(",")).containsExactly("main=s3://bucket/kv?region=eu-west-1&credentials=" + links + "archives/main/credentials", "near=file:/mnt/archives/near?key-file=" + links + "archives/near/key");
-assertThat(regions.fieldNames()).toIterable().containsExactly("eu");
-assertThat(Chart.secretFiles(pod.get("spec"))).containsEntry(links + "archives/main/credentials", "s3/credentials").containsEntry(links + "archives/near/key", "sealed/key").containsEntry(links + regions.at("/eu/tls-authority").asText(), "eu-ca/ca.crt").containsEntry(links + regions.at("/eu/credentials").asText(), "eu/credentials");
-}
+        assertThat(flags(workload("router")).get("archives").split(","))
+                .containsExactly(
+                        "main=s3://bucket/kv?region=eu-west-1&credentials="
+                                + links
+                                + "archives/main/credentials",
+                        "near=file:/mnt/archives/near?key-file=" + links + "archives/near/key");
+        assertThat(regions.fieldNames()).toIterable().containsExactly("eu");
+        assertThat(Chart.secretFiles(pod.get("spec")))
+                .containsEntry(links + "archives/main/credentials", "s3/credentials")
+                .containsEntry(links + "archives/near/key", "sealed/key")
+                .containsEntry(links + regions.at("/eu/tls-authority").asText(), "eu-ca/ca.crt")
+                .containsEntry(links + regions.at("/eu/credentials").asText(), "eu/credentials");
+    }
 
-@Test void stretchedClusterSpreadsStrictlyByRegion() throws IOException {
-List<JsonNode> stretched = render("stretched: {regions: [a, b, c]}");
+    @Test
+    void stretchedClusterSpreadsStrictlyByRegion() throws IOException {
+        List<JsonNode> stretched = render("stretched: {regions: [a, b, c]}");
 
-assertThat(flags(workload(stretched, "control-plane"))).containsEntry("regions", "a,b,c");
-for (String server : List.of("node", "control-plane")) {
-assertThat(workload(stretched, server).toString()).contains("labels['topology.kubernetes.io/region']", "DoNotSchedule").doesNotContain("topology.kubernetes.io/zone"); }
-}
+        assertThat(flags(workload(stretched, "control-plane"))).containsEntry("regions", "a,b,c");
+        for (String server : List.of("node", "control-plane")) {
+            assertThat(workload(stretched, server).toString())
+                    .contains("labels['topology.kubernetes.io/region']", "DoNotSchedule")
+                    .doesNotContain("topology.kubernetes.io/zone");
+        }
+    }
 
-@Test
+    @Test
     void numbersStayAsTheyWereGiven() {
         assertThat(flags(workload("control-plane"))).containsEntry("split-read-units", "20000000");
         assertThat(flags(workload("trigger-search")))
@@ -186,7 +203,11 @@ assertThat(workload(stretched, server).toString()).contains("labels['topology.ku
         "tls.mode, require, tls.memberSecret",
         "tls.clientMode, require, tls.routerSecret",
         "users.commandSecret, admin, only over TLS",
-        "nodes.replicas, 2, replication-factor", "archives[0].name, main, needs either location", "archives[0].location, file:/tmp, location", "regions.eu.routers[0], eu:7400, dynamodb-region", "stretched.regions[0], eu, stretched.regions",
+        "nodes.replicas, 2, replication-factor",
+        "archives[0].name, main, needs either location",
+        "archives[0].location, file:/tmp, location",
+        "regions.eu.routers[0], eu:7400, dynamodb-region",
+        "stretched.regions[0], eu, stretched.regions",
         "nodes.heap, 8g, raise the limit to 9516Mi",
         "routers.resources.limits.memory, 1G, routers.heap is 1g",
         "controlPlane.resources.limits.memory, 0.5Gi, controlPlane.heap is 512m",
@@ -356,16 +377,24 @@ assertThat(workload(stretched, server).toString()).contains("labels['topology.ku
     }
 
     @Test
-void shipsTheDistributionsAlertsForItsOwnPodsAndTheDashboard() throws IOException {
-JsonNode rules = only("PrometheusRule");
-List<String> alerts = new YAMLMapper().readTree(CHART_FOLDER.resolve("monitoring/alerts.yaml").toFile()).findValuesAsText("alert");
-alerts.remove("KvasirRequestsSlow");
+    void shipsTheDistributionsAlertsForItsOwnPodsAndTheDashboard() throws IOException {
+        JsonNode rules = only("PrometheusRule");
+        List<String> alerts =
+                new YAMLMapper()
+                        .readTree(CHART_FOLDER.resolve("monitoring/alerts.yaml").toFile())
+                        .findValuesAsText("alert");
+        alerts.remove("KvasirRequestsSlow");
 
-assertThat(rules.findValuesAsText("alert")).isEqualTo(alerts);
-assertThat(rules.findValuesAsText("expr")).allMatch(query -> query.contains("service=\"kv-metrics\"") && !query.contains("job="));
-assertThat(rules.findValuesAsText("runbook_url")).allMatch(url -> url.startsWith("https://example.net/runbook#kvasir"));
-assertThat(only("ConfigMap").at("/data/kvasir.json").asText()).isEqualToIgnoringWhitespace(Repository.text(CHART_FOLDER.resolve("monitoring/dashboard.json")));
-}
+        assertThat(rules.findValuesAsText("alert")).isEqualTo(alerts);
+        assertThat(rules.findValuesAsText("expr"))
+                .allMatch(query ->
+                        query.contains("service=\"kv-metrics\"") && !query.contains("job="));
+        assertThat(rules.findValuesAsText("runbook_url"))
+                .allMatch(url -> url.startsWith("https://example.net/runbook#kvasir"));
+        assertThat(only("ConfigMap").at("/data/kvasir.json").asText())
+                .isEqualToIgnoringWhitespace(
+                        Repository.text(CHART_FOLDER.resolve("monitoring/dashboard.json")));
+    }
 
     private static List<JsonNode> render(String values) throws IOException {
         return chart.objects(Files.writeString(folder.resolve("given.yaml"), values));

@@ -149,18 +149,26 @@ class KubernetesIT {
                 .isEqualTo("1Ti 1Ti");
     }
 
-    /// Without the objects of cert-manager and the Prometheus operator, whose kinds are not installed.
-@Test void createsThePodsOfEveryChoiceUnderTheRestrictedSecurityStandard() {
-kubernetes.kubectl("create priorityclass storage");
-kubernetes.run("""
-                helm install all "$1" -f "$1/../../src/test/resources/every-choice.yaml"
-                --set tls.certManager.enabled=false,tls.memberSecret=m,tls.routerSecret=r
-                --set 'serviceMonitor.enabled=false,stretched.regions={a,b,c}'
-                """).succeeds();
-kubernetes.await("sts/all-node sts/all-control-plane deploy/all-router deploy/all-trigger-search", ".items[*].status.replicas", "3 3 1 2");
-}
+    /// Without the objects of cert-manager and the Prometheus operator, whose kinds are not
+    /// installed.
+    @Test
+    void createsThePodsOfEveryChoiceUnderTheRestrictedSecurityStandard() {
+        kubernetes.kubectl("create priorityclass storage");
+        kubernetes
+                .run(
+                        """
+                        helm install all "$1" -f "$1/../../src/test/resources/every-choice.yaml"
+                        --set tls.certManager.enabled=false,tls.memberSecret=m,tls.routerSecret=r
+                        --set 'serviceMonitor.enabled=false,stretched.regions={a,b,c}'
+                        """)
+                .succeeds();
+        kubernetes.await(
+                "sts/all-node sts/all-control-plane deploy/all-router deploy/all-trigger-search",
+                ".items[*].status.replicas",
+                "3 3 1 2");
+    }
 
-@Test
+    @Test
     void autoscalingKeepsTheRunningRouters() {
         install("auto", "routers.replicas=4");
         upgrade("routers.autoscaling.enabled=true").succeeds();

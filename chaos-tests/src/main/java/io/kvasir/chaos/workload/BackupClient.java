@@ -9,7 +9,7 @@ import io.kvasir.client.PutItem;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.Item;
 import io.kvasir.proto.v1.Backup;
-import io.kvasir.proto.v1.RecoveryWindow;
+import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Restore;
 import java.time.Duration;
 import java.time.Instant;
@@ -148,13 +148,17 @@ final class BackupClient implements AutoCloseable {
     }
 
     private void restoreMoment() throws InterruptedException {
-        RecoveryWindow window =
-                await(
-                        "a time to which all tables can be restored",
-                        this::commonWindow,
-                        each -> each.getFromMs() <= each.getToMs());
-        Instant time =
-                Instant.ofEpochMilli(random.nextLong(window.getFromMs(), window.getToMs() + 1));
+        long earliestMs = 0;
+        for (String table : tables) {
+            RecoveryStatus status =
+                    await(
+                            "the first scan of " + table,
+                            () -> client.get().backups().describeRecovery(table),
+                            each -> each.getWindowsCount() > 0);
+            earliestMs = Math.max(earliestMs, status.getWindowsList().getLast().getFromMs());
+        }
+        long latestMs = Math.max(earliestMs, System.currentTimeMillis());
+        Instant time = Instant.ofEpochMilli(random.nextLong(earliestMs, latestMs + 1));
         for (String table : tables) {
             change(
                     "a restore of " + table + " to " + time,
@@ -162,21 +166,6 @@ final class BackupClient implements AutoCloseable {
                     () -> client.get().backups().restore(table, time, copyOf(table)));
         }
         checkAccounts("the tables at " + time);
-    }
-
-    /// The intersection of the tables' latest windows. If it is empty, it ends before it starts.
-    private RecoveryWindow commonWindow() {
-        long fromMs = 1;
-        long toMs = Long.MAX_VALUE;
-        for (String table : tables) {
-            List<RecoveryWindow> windows =
-                    client.get().backups().describeRecovery(table).getWindowsList();
-            RecoveryWindow last =
-                    windows.isEmpty() ? RecoveryWindow.getDefaultInstance() : windows.getLast();
-            fromMs = Math.max(fromMs, last.getFromMs());
-            toMs = Math.min(toMs, last.getToMs());
-        }
-        return RecoveryWindow.newBuilder().setFromMs(fromMs).setToMs(toMs).build();
     }
 
     private void checkAccounts(String source) throws InterruptedException {
