@@ -2,6 +2,11 @@ package io.kvasir.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.archive.store.Archives;
+import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.jobs.transfer.Transfers;
+import io.kvasir.router.dynamodb.Features;
 import io.kvasir.router.dynamodb.Operations;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
@@ -17,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Tests that docs/DYNAMODB.md lists every DynamoDB operation and parameter.
@@ -29,6 +35,13 @@ class DynamoDbDocumentTest {
                     unasked(DataPlane.class),
                     unasked(TableAdmin.class),
                     unasked(ChangeStreams.class),
+                    new Features(
+                            Optional.empty(),
+                            new Transfers(
+                                    null,
+                                    new Jobs(new MemoryJobStore(), InstantSource.system()),
+                                    Archives.NONE,
+                                    null)),
                     TableArn.DEFAULT,
                     Duration.ofSeconds(1),
                     InstantSource.system());

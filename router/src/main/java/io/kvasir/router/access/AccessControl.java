@@ -5,6 +5,7 @@ import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.user.User;
+import io.kvasir.jobs.backup.Backups;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -42,19 +43,23 @@ public final class AccessControl {
     final AuditLog audit;
     final InstantSource clock;
     final Duration timeout;
+    final Optional<Backups> backups;
     private final Optional<Principals> principals;
     private final Map<String, Policy> policies = new ConcurrentHashMap<>();
     private final AtomicLong policyChars = new AtomicLong();
 
     /// @param principals empty to allow every request and only audit it
     /// @param timeout the time limit for looking up a table that is not in the map
+    /// @param backups finds the tables that backups belong to; empty without archives
     public AccessControl(
             Optional<Principals> principals,
             Account account,
             TableAdmin tables,
             AuditLog audit,
             InstantSource clock,
-            Duration timeout) {
+            Duration timeout,
+            Optional<Backups> backups) {
+        this.backups = backups;
         this.principals = principals;
         this.account = account;
         this.tables = tables;
@@ -68,7 +73,7 @@ public final class AccessControl {
     }
 
     /// Wraps a data plane, including any cache, so that it authorizes every request.
-    public DataPlane guard(DataPlane data) {
+    public static DataPlane guard(DataPlane data) {
         return new AuthorizedDataPlane(data, new ItemPermissions());
     }
 

@@ -47,6 +47,10 @@ public record Permission(
         return new Permission("kvasir:" + action, resource, List.of(), _ -> {});
     }
 
+    static Permission s3(String action, Resource resource) {
+        return new Permission("s3:" + action, resource, List.of(), _ -> {});
+    }
+
     public Permission with(ConditionKey key, String value) {
         return and(request -> request.with(key, value));
     }

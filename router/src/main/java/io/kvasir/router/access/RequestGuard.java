@@ -61,6 +61,11 @@ public final class RequestGuard implements Guard {
         return new Caller(accessKeyId, origin.operation(), deadline, this);
     }
 
+    /// The checks for requests that read or write archives.
+    public ArchiveAccess archives() {
+        return new ArchiveAccess(this, control);
+    }
+
     /// Requires a permission that does not depend on items. Blocks if its table is not in the map.
     public void require(Permission permission) {
         Optional<Table> table = cached(permission);
@@ -201,10 +206,14 @@ public final class RequestGuard implements Guard {
         return permission.resource().table().flatMap(control.tables::cached);
     }
 
-    private Optional<Table> described(TableName name) {
-        Deadline deadline = Deadline.after(control.timeout.toNanos(), TimeUnit.NANOSECONDS);
+    /// The caller of the look-ups that a decision needs.
+    Caller lookup() {
+        return caller(Deadline.after(control.timeout.toNanos(), TimeUnit.NANOSECONDS));
+    }
+
+    Optional<Table> described(TableName name) {
         try {
-            return Optional.of(DataPlane.await(control.tables.describe(name, caller(deadline))));
+            return Optional.of(DataPlane.await(control.tables.describe(name, lookup())));
         } catch (RequestFailedException e) {
             if (e.code() == ErrorCode.TABLE_NOT_FOUND) {
                 return Optional.empty();
@@ -213,21 +222,32 @@ public final class RequestGuard implements Guard {
         }
     }
 
-    private void grant(Permission permission, Optional<Table> table) {
+    /// Requires that no Deny applies. It needs no Allow.
+    void requireNotDenied(Permission permission, Optional<Table> table) {
+        Resource.Resolved resource = permission.resource().resolve(table).getFirst();
+        Optional<Decision> denial =
+                decide(permission, resource, resource.policy().map(control::parsed))
+                        .filter(Decision::isExplicitlyDenied);
+        if (denial.isPresent()) {
+            throw denied(permission, denial.get().message());
+        }
+    }
+
+    void grant(Permission permission, Optional<Table> table) {
         check(permission, table);
         if (control.audit.records(permission.auditKind())) {
             audited.add(permission);
         }
     }
 
-    private void check(Permission permission, Optional<Table> table) {
+    void check(Permission permission, Optional<Table> table) {
         Optional<String> denial = denial(permission, table);
         if (denial.isPresent()) {
             throw denied(permission, denial.get());
         }
     }
 
-    private Optional<String> denial(Permission permission, Optional<Table> table) {
+    Optional<String> denial(Permission permission, Optional<Table> table) {
         for (Resource.Resolved resource : permission.resource().resolve(table)) {
             Optional<String> denial =
                     denial(permission, resource, resource.policy().map(control::parsed));
@@ -239,6 +259,19 @@ public final class RequestGuard implements Guard {
     }
 
     private Optional<String> denial(
+            Permission permission, Resource.Resolved resource, Optional<Policy> policy) {
+        // A stream's label would reveal that the stream exists.
+        return decide(permission, resource, policy)
+                .filter(decision -> !decision.isAllowed())
+                .map(decision ->
+                        decision.message()
+                                .replace(
+                                        resource.resource().arn(control.account),
+                                        permission.resource().arn(control.account)));
+    }
+
+    /// Empty if the router has no users.
+    private Optional<Decision> decide(
             Permission permission, Resource.Resolved resource, Optional<Policy> policy) {
         if (user.isEmpty()) {
             return Optional.empty();
@@ -254,13 +287,7 @@ public final class RequestGuard implements Guard {
                                 Boolean.toString(origin.peer().isSecure()))
                         .with(ConditionKey.RETURN_CONSUMED_CAPACITY, returnedCapacity);
         permission.conditionKeys().accept(request);
-        Decision decision = user.get().decide(request.build(), policy);
-        // A stream's label would reveal that the stream exists.
-        return decision.isAllowed()
-                ? Optional.empty()
-                : Optional.of(
-                        decision.message()
-                                .replace(arn, permission.resource().arn(control.account)));
+        return Optional.of(user.get().decide(request.build(), policy));
     }
 
     private RequestFailedException denied(Permission permission, String message) {

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The target of an action: a table, one of its indexes or streams, or no particular table.
+/// The target of an action: a table, something that belongs to it, or no particular table.
 ///
 /// @param path the part of the ARN after the table name
 public record Resource(Optional<TableName> table, String path) {
     private static final String STREAM = "/stream/";
+    private static final String OBJECTS = "arn:aws:s3:::";
     private static final String ALL_STREAMS = STREAM + "*";
 
     /// The resource `*`, for actions on the account or the cluster.
@@ -51,9 +52,19 @@ public record Resource(Optional<TableName> table, String path) {
         return new Resource(table, ALL_STREAMS);
     }
 
+    /// @param kind `backup`, `export` or `import`
+    public Resource child(String kind, String id) {
+        return new Resource(table, "/" + kind + "/" + id);
+    }
+
+    /// The objects of an archive whose keys start with a prefix.
+    static Resource objects(String archive, String prefix) {
+        return new Resource(Optional.empty(), OBJECTS + archive + "/" + prefix + "*");
+    }
+
     String arn(Account account) {
-        return equals(ACCOUNT)
-                ? "*"
+        return equals(ACCOUNT) || path.startsWith(OBJECTS)
+                ? path
                 : account.tableArn(table.map(TableName::value).orElse("*")) + path;
     }
 

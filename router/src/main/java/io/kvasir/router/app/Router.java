@@ -108,9 +108,10 @@ public final class Router implements AutoCloseable {
             UnsentResponses unsent,
             RouterMetrics metrics,
             ExecutorService threads,
+            JobServices jobs,
             Optional<AccessControl> access) {
         DataPlane served(DataPlane cached) {
-            return metrics.measuring(access.map(control -> control.guard(cached)).orElse(cached));
+            return metrics.measuring(guarded(config, cached));
         }
 
         BindableService served(BindableService service) {
@@ -136,7 +137,9 @@ public final class Router implements AutoCloseable {
         RequestLimit limit = new RequestLimit(config.requestsMax());
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
-        Optional<AccessControl> access = accessControl(config, core, registry, parts);
+        JobServices jobs =
+                new JobServices(config, core, guarded(config, cache.data()), registry, parts);
+        Optional<AccessControl> access = accessControl(config, core, jobs, registry, parts);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         parts.add(threads::shutdownNow);
         Shared shared =
@@ -150,6 +153,7 @@ public final class Router implements AutoCloseable {
                         unsentResponses(metrics),
                         metrics,
                         threads,
+                        jobs,
                         access);
         RpcServer grpc = startGrpc(shared, parts);
         AdminServer http =
@@ -192,7 +196,9 @@ public final class Router implements AutoCloseable {
                         shared.network,
                         config.host(),
                         config.grpcPort(),
-                        services.map(shared::served).toList(),
+                        Stream.concat(services, shared.jobs.grpc(dispatcher))
+                                .map(shared::served)
+                                .toList(),
                         List.of(new ResponseAccounting(shared.unsent, shared.network::disconnect)),
                         DataService.NEVER_BLOCKING,
                         config.grpcConnectionAge(),
@@ -203,9 +209,14 @@ public final class Router implements AutoCloseable {
         return grpc;
     }
 
+    private static DataPlane guarded(RouterConfig config, DataPlane data) {
+        return config.security().guardsRequests() ? AccessControl.guard(data) : data;
+    }
+
     private static Optional<AccessControl> accessControl(
             RouterConfig config,
             RoutingCore core,
+            JobServices jobs,
             PrometheusMeterRegistry registry,
             Closing parts) {
         SecurityConfig security = config.security();
@@ -222,7 +233,13 @@ public final class Router implements AutoCloseable {
                 parts.add(AuditLog.open(security.audit(), security.auditFile(), clock, registry));
         return Optional.of(
                 new AccessControl(
-                        principals, account, core.tables(), audit, clock, config.requestTimeout()));
+                        principals,
+                        account,
+                        core.tables(),
+                        audit,
+                        clock,
+                        config.requestTimeout(),
+                        jobs.features().backups()));
     }
 
     private static Map<String, String> unrestrictedKeys(RouterConfig config) {
@@ -314,6 +331,7 @@ public final class Router implements AutoCloseable {
                                 shared.served(shared.cache.dataWithExpired()),
                                 shared.core.tables(),
                                 shared.core.streams(),
+                                shared.jobs.features(),
                                 arn,
                                 config.requestTimeout(),
                                 clock),

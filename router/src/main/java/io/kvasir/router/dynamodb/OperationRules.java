@@ -6,16 +6,20 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.Errors;
+import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.backup.RestoreOperations;
 import io.kvasir.router.dynamodb.operation.table.ResourceArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -88,17 +92,79 @@ final class OperationRules {
             case "UntagResource" -> OperationRules::untag;
             case "DescribeEndpoints",
                     "DescribeLimits",
-                    "DescribeBackup",
-                    "DescribeExport",
-                    "DescribeImport",
                     "DescribeGlobalTable",
                     "DescribeGlobalTableSettings",
-                    "ListExports",
-                    "ListImports",
                     "ListGlobalTables" ->
                     on(_ -> Resource.ACCOUNT);
+            default -> archiveRule(operation);
+        };
+    }
+
+    private static @Nullable Rule archiveRule(String operation) {
+        return switch (operation) {
+            case "CreateBackup" -> on(OperationRules::table);
+            case "DescribeBackup", "DeleteBackup" -> OperationRules::backup;
+            case "RestoreTableFromBackup", "RestoreTableToPointInTime" ->
+                    (_, request, guard) -> restore(request, guard);
+            case "ExportTableToPointInTime" -> (_, request, guard) -> export(request, guard);
+            case "ImportTable" -> (_, request, guard) -> importTable(request, guard);
+            case "DescribeExport" -> on(request -> child("export", request.text("ExportArn", "")));
+            case "DescribeImport" -> on(request -> child("import", request.text("ImportArn", "")));
+            case "ListExports", "ListImports" ->
+                    on(request ->
+                            request.has("TableArn") ? named(request, "TableArn") : Resource.TABLES);
             default -> null;
         };
+    }
+
+    private static void backup(String action, Structure request, RequestGuard guard) {
+        ChildArn arn = ChildArn.parse("backup", request.text("BackupArn", ""));
+        guard.archives().requireOnBackup(action, Resource.of(arn.table()), arn.id());
+    }
+
+    private static void restore(Structure request, RequestGuard guard) {
+        Resource table =
+                request.has("BackupArn")
+                        ? Resource.of(
+                                ChildArn.parse("backup", request.text("BackupArn", "")).table())
+                        : Resource.TABLES;
+        guard.archives()
+                .requireRestore(
+                        RestoreOperations.source(request),
+                        table,
+                        named(request, "TargetTableName"));
+    }
+
+    private static void export(Structure request, RequestGuard guard) {
+        var source =
+                RestoreSource.newBuilder()
+                        .setTable(Core.name(request.text("TableArn", "")).value());
+        @Nullable Structure period = request.structure("IncrementalExportSpecification");
+        (period == null ? request.millis("ExportTime") : period.millis("ExportToTime"))
+                .ifPresent(source::setTimeMs);
+        guard.archives()
+                .requireExport(
+                        source.build(), request.text("S3Bucket", ""), request.text("S3Prefix", ""));
+    }
+
+    private static void importTable(Structure request, RequestGuard guard) {
+        Structure source = Objects.requireNonNull(request.structure("S3BucketSource"));
+        guard.archives()
+                .requireImport(
+                        source.text("S3Bucket", ""),
+                        source.text("S3KeyPrefix", ""),
+                        table(
+                                Objects.requireNonNull(
+                                        request.structure("TableCreationParameters"))));
+    }
+
+    private static Resource child(String kind, String text) {
+        ChildArn arn = ChildArn.parse(kind, text);
+        return Resource.of(arn.table()).child(kind, arn.id());
+    }
+
+    private static Resource named(Structure request, String member) {
+        return Resource.of(Core.name(request.text(member, "")));
     }
 
     /// The rule of an operation that needs the action of the same name.

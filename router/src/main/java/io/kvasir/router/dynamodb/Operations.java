@@ -7,6 +7,9 @@ import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.Unsupported;
 import io.kvasir.router.dynamodb.operation.account.AccountOperations;
+import io.kvasir.router.dynamodb.operation.backup.BackupOperations;
+import io.kvasir.router.dynamodb.operation.backup.RecoveryOperations;
+import io.kvasir.router.dynamodb.operation.backup.RestoreOperations;
 import io.kvasir.router.dynamodb.operation.batch.BatchOperations;
 import io.kvasir.router.dynamodb.operation.item.ItemOperations;
 import io.kvasir.router.dynamodb.operation.partiql.PartiqlOperations;
@@ -16,6 +19,7 @@ import io.kvasir.router.dynamodb.operation.table.TableOperations;
 import io.kvasir.router.dynamodb.operation.throughput.AutoScalingOperations;
 import io.kvasir.router.dynamodb.operation.throughput.InsightsOperations;
 import io.kvasir.router.dynamodb.operation.transaction.TransactionOperations;
+import io.kvasir.router.dynamodb.operation.transfer.TransferOperations;
 import io.kvasir.routing.ChangeStreams;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
@@ -30,19 +34,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The registry of DynamoDB operations, both implemented and unsupported.
 public final class Operations {
-    /// Operations of the service model that are not supported yet: backups and export, global
-    /// tables, Kinesis and vector search.
+    /// Operations of the service model that are not supported: global tables of version 2017.11.29,
+    /// Kinesis and vector search.
     public static final Set<String> NOT_SUPPORTED =
             Set.of(
-                    "CreateBackup",
                     "CreateGlobalTable",
-                    "DeleteBackup",
                     "DisableKinesisStreamingDestination",
                     "EnableKinesisStreamingDestination",
-                    "ExportTableToPointInTime",
-                    "ImportTable",
-                    "RestoreTableFromBackup",
-                    "RestoreTableToPointInTime",
                     "SearchVectors",
                     "UpdateGlobalTable",
                     "UpdateGlobalTableSettings",
@@ -68,6 +66,7 @@ public final class Operations {
             DataPlane items,
             TableAdmin tables,
             ChangeStreams streams,
+            Features features,
             TableArn arn,
             Duration timeout,
             InstantSource clock) {
@@ -82,6 +81,10 @@ public final class Operations {
         all.addAll(AutoScalingOperations.all(core, arn));
         all.addAll(InsightsOperations.all(core));
         all.addAll(StreamOperations.all(core, arn, clock));
+        all.addAll(new BackupOperations(core, features.backups(), arn).all());
+        all.addAll(new RestoreOperations(core, features.backups(), arn).all());
+        all.addAll(new RecoveryOperations(core, features.backups()).all());
+        all.addAll(new TransferOperations(core, arn, features.transfers()).all());
         all.addAll(AccountOperations.all());
         return new Operations(all);
     }

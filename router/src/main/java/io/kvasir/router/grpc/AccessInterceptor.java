@@ -17,7 +17,10 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
+import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ChangeStream;
+import io.kvasir.proto.v1.CreateBackupResponse;
+import io.kvasir.proto.v1.ListBackupsResponse;
 import io.kvasir.proto.v1.ListChangedResponse;
 import io.kvasir.proto.v1.Table;
 import io.kvasir.proto.v1.TableResponse;
@@ -82,7 +85,13 @@ public final class AccessInterceptor implements ServerInterceptor {
             });
             return new ServerCall.Listener<>() {};
         }
-        return new Events<>(guarded, rule.get(), next.startCall(guarded, headers));
+        return new Events<>(
+                guarded,
+                rule.get(),
+                rule.get().check() == MethodRules.Check.ONCE_AND_ITEMS
+                        ? Contexts.interceptCall(
+                                Context.current().withValue(GUARDS, guards), guarded, headers, next)
+                        : next.startCall(guarded, headers));
     }
 
     /// A call with one request.
@@ -105,6 +114,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                         rule.check() == MethodRules.Check.NEW_TABLE
                                 ? guard::requireOnNewTable
                                 : guard::require);
+                rule.more().accept(request, guard.archives());
                 granted = guard;
                 if (rule.check() == MethodRules.Check.EACH_RESPONSE) {
                     rechecked = needed;
@@ -170,8 +180,31 @@ public final class AccessInterceptor implements ServerInterceptor {
                     changed.toBuilder()
                             .setReset(withReadablePolicies(changed.getReset(), guard))
                             .build();
+            case Backup backup -> withReadablePolicies(backup, guard);
+            case CreateBackupResponse created ->
+                    created.toBuilder()
+                            .clearBackups()
+                            .addAllBackups(withReadablePolicies(created.getBackupsList(), guard))
+                            .build();
+            case ListBackupsResponse listed ->
+                    listed.toBuilder()
+                            .clearBackups()
+                            .addAllBackups(withReadablePolicies(listed.getBackupsList(), guard))
+                            .build();
             default -> response;
         };
+    }
+
+    private static List<Backup> withReadablePolicies(List<Backup> backups, RequestGuard guard) {
+        return backups.stream().map(backup -> withReadablePolicies(backup, guard)).toList();
+    }
+
+    private static Backup withReadablePolicies(Backup backup, RequestGuard guard) {
+        return backup.hasTable()
+                ? backup.toBuilder()
+                        .setTable(withReadablePolicies(backup.getTable(), guard))
+                        .build()
+                : backup;
     }
 
     private static Table withReadablePolicies(Table table, RequestGuard guard) {

@@ -5,18 +5,25 @@ import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.CacheGrpc;
 import io.kvasir.proto.v1.ChangesGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.DataGrpc;
+import io.kvasir.proto.v1.DescribeRecoveryRequest;
+import io.kvasir.proto.v1.DescribeRestoreRequest;
 import io.kvasir.proto.v1.GroupsGrpc;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ResourcePolicyChange;
+import io.kvasir.proto.v1.RestoreItemsRequest;
+import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.Tag;
 import io.kvasir.proto.v1.ThroughputChange;
+import io.kvasir.proto.v1.UpdateRecoveryRequest;
 import io.kvasir.proto.v1.UpdateTableRequest;
+import io.kvasir.router.access.ArchiveAccess;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.Resource;
 import java.util.ArrayList;
@@ -26,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /// The permissions that each gRPC method needs. A method without a rule is denied.
@@ -36,13 +44,19 @@ final class MethodRules {
         ITEMS,
         /// Before the call.
         ONCE,
+        /// Before the call, and in the data plane for the items that it reads and writes.
+        ONCE_AND_ITEMS,
         /// Before the call, without the tags and policy of an existing table.
         NEW_TABLE,
         /// Before the call, and again before each response, because the call may last long.
         EACH_RESPONSE
     }
 
-    record Rule<Q>(Check check, Function<Q, List<Permission>> permissions) {}
+    /// @param more the checks that depend on the content of archives
+    record Rule<Q>(
+            Check check,
+            Function<Q, List<Permission>> permissions,
+            BiConsumer<Q, ArchiveAccess> more) {}
 
     private final Map<String, Rule<?>> rules = new HashMap<>();
 
@@ -50,6 +64,7 @@ final class MethodRules {
         addItems();
         addTables();
         addStreams();
+        addBackups();
         addCluster();
     }
 
@@ -60,7 +75,17 @@ final class MethodRules {
 
     private <Q> void add(
             MethodDescriptor<Q, ?> method, Check check, Function<Q, List<Permission>> permissions) {
-        rules.put(method.getFullMethodName(), new Rule<>(check, permissions));
+        rules.put(method.getFullMethodName(), new Rule<>(check, permissions, (_, _) -> {}));
+    }
+
+    private <Q> void onArchives(
+            MethodDescriptor<Q, ?> method, Check check, BiConsumer<Q, ArchiveAccess> more) {
+        rules.put(method.getFullMethodName(), new Rule<>(check, _ -> List.of(), more));
+    }
+
+    private <Q> void onTable(
+            MethodDescriptor<Q, ?> method, String action, Function<Q, String> name) {
+        once(method, request -> Permission.dynamoDb(action, table(name.apply(request))));
     }
 
     private <Q> void once(MethodDescriptor<Q, ?> method, Function<Q, Permission> permission) {
@@ -127,6 +152,63 @@ final class MethodRules {
                 GroupsGrpc.getListGroupsMethod(),
                 request ->
                         Permission.dynamoDb("DescribeStream", table(request.getTable()).streams()));
+    }
+
+    private void addBackups() {
+        onArchives(
+                BackupsGrpc.getCreateBackupMethod(),
+                Check.ONCE,
+                (request, access) -> access.requireBackup(request));
+        onArchives(
+                BackupsGrpc.getDescribeBackupMethod(),
+                Check.ONCE,
+                (request, access) ->
+                        access.requireOnBackup("DescribeBackup", Resource.TABLES, request.getId()));
+        onArchives(
+                BackupsGrpc.getDeleteBackupMethod(),
+                Check.ONCE,
+                (request, access) ->
+                        access.requireOnBackup("DeleteBackup", Resource.TABLES, request.getId()));
+        once(BackupsGrpc.getListBackupsMethod(), request -> listBackups(request.getTable()));
+        once(
+                BackupsGrpc.getListRecoverableTablesMethod(),
+                request -> listBackups(request.getTable()));
+        onTable(
+                BackupsGrpc.getUpdateRecoveryMethod(),
+                "UpdateContinuousBackups",
+                UpdateRecoveryRequest::getTable);
+        onTable(
+                BackupsGrpc.getDescribeRecoveryMethod(),
+                "DescribeContinuousBackups",
+                DescribeRecoveryRequest::getTable);
+        onTable(
+                BackupsGrpc.getDescribeRestoreMethod(),
+                "DescribeTable",
+                DescribeRestoreRequest::getTargetTable);
+        onArchives(
+                BackupsGrpc.getRestoreTableMethod(),
+                Check.ONCE,
+                (request, access) ->
+                        access.requireRestore(
+                                request.getSource(),
+                                Resource.TABLES,
+                                table(request.getTargetTable())));
+        onArchives(
+                BackupsGrpc.getRestoreItemsMethod(),
+                Check.ONCE_AND_ITEMS,
+                MethodRules::restoreItems);
+    }
+
+    private static Permission listBackups(String name) {
+        return Permission.dynamoDb("ListBackups", name.isEmpty() ? Resource.TABLES : table(name));
+    }
+
+    private static void restoreItems(RestoreItemsRequest request, ArchiveAccess access) {
+        RestoreSource source = request.getSource();
+        boolean isNamed = !source.getBackupId().isEmpty() || !source.getTable().isEmpty();
+        access.requireRestoreFrom(
+                isNamed ? source : source.toBuilder().setTable(request.getTable()).build(),
+                Resource.TABLES);
     }
 
     private void addCluster() {

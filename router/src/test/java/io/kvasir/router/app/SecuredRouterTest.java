@@ -384,7 +384,8 @@ class SecuredRouterTest {
                             shared.router.core().tables(),
                             audit,
                             Clock.systemUTC(),
-                            WAIT);
+                            WAIT,
+                            Optional.empty());
             try (RpcServer server =
                     RpcServer.start(
                             "127.0.0.1",

@@ -154,6 +154,7 @@ class AuthorizationTest {
                         cluster,
                         cluster,
                         cluster.streams(),
+                        LocalEndpoint.FEATURES,
                         TableArn.DEFAULT,
                         Duration.ofMinutes(1),
                         InstantSource.system());
@@ -191,7 +192,8 @@ class AuthorizationTest {
 
         assertThatThrownBy(() -> OperationRules.check("CreateBackup", null, root))
                 .hasMessage("CreateBackup has no access rule");
-        assertThatThrownBy(() -> DataPlane.await(control.guard(cluster).scan(scan, unguarded)))
+        assertThatThrownBy(
+                        () -> DataPlane.await(AccessControl.guard(cluster).scan(scan, unguarded)))
                 .hasMessageStartingWith("PERMISSION_DENIED");
     }
 

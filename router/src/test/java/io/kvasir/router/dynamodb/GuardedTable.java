@@ -62,7 +62,8 @@ final class GuardedTable implements AutoCloseable {
                 tables,
                 audit,
                 Clock.systemUTC(),
-                Duration.ofMinutes(1));
+                Duration.ofMinutes(1),
+                Optional.empty());
     }
 
     /// Replaces the policy of `ann`.

@@ -1,5 +1,9 @@
 package io.kvasir.router.dynamodb;
 
+import io.kvasir.archive.store.Archives;
+import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.auth.Authenticator;
 import io.kvasir.router.dynamodb.operation.TableArn;
@@ -21,6 +25,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -29,6 +34,16 @@ import java.util.function.Function;
 /// A test fixture: the endpoint over an in-memory cluster on a real socket, with a JSON client.
 final class LocalEndpoint implements AutoCloseable {
     static final int UNSENT_BYTES_MAX = 1 << 30;
+
+    /// Those of a router without archives, which do not use its routing core.
+    static final Features FEATURES =
+            new Features(
+                    Optional.empty(),
+                    new Transfers(
+                            null,
+                            new Jobs(new MemoryJobStore(), InstantSource.system()),
+                            Archives.NONE,
+                            null));
 
     private static final Executor THREADS = Executors.newVirtualThreadPerTaskExecutor();
     private static final NetworkThreads NETWORK = NetworkThreads.start();
@@ -61,10 +76,11 @@ final class LocalEndpoint implements AutoCloseable {
                         unsent,
                         new DynamoDbEndpoint(
                                 Operations.of(
-                                        access.map(control -> control.guard(cluster))
+                                        access.map(_ -> AccessControl.guard(cluster))
                                                 .orElse(cluster),
                                         cluster,
                                         cluster.streams(),
+                                        FEATURES,
                                         TableArn.DEFAULT,
                                         Duration.ofSeconds(10),
                                         () -> Instant.now().plus(later)),

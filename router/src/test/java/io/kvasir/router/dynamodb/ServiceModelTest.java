@@ -58,6 +58,15 @@ class ServiceModelTest {
                             "CreateTable.LocalSecondaryIndexes.KeySchema length",
                             "DynamoDB allows two elements on a local index"),
                     Map.entry(
+                            "ImportTable.TableCreationParameters.KeySchema length",
+                            "as in CreateTable"),
+                    Map.entry(
+                            "RestoreTableFromBackup.LocalSecondaryIndexOverride.KeySchema length",
+                            "as in CreateTable"),
+                    Map.entry(
+                            "RestoreTableToPointInTime.LocalSecondaryIndexOverride.KeySchema length",
+                            "as in CreateTable"),
+                    Map.entry(
                             "CreateTable.TableName length",
                             "a new table cannot be named by an ARN"),
                     Map.entry("BatchGetItem.RequestItems length", "DynamoDB words it differently"),
@@ -113,6 +122,7 @@ class ServiceModelTest {
                 cluster,
                 cluster,
                 cluster.streams(),
+                LocalEndpoint.FEATURES,
                 TableArn.DEFAULT,
                 Duration.ofSeconds(1),
                 InstantSource.system());

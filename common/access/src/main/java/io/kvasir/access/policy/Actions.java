@@ -41,12 +41,18 @@ public final class Actions {
     private static final String KVASIR =
             """
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
-            RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap
+            RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate
             """;
+
+    /// Imports and exports need these on an archive's prefix.
+    private static final String S3 = "GetObject PutObject";
+
     private static final Pattern FORM = Pattern.compile("\\*|[a-z0-9-]+:[a-z0-9*?_-]+");
 
     static final List<String> ALL =
-            Stream.concat(of("dynamodb:", DYNAMODB), of("kvasir:", KVASIR)).toList();
+            Stream.of(of("dynamodb:", DYNAMODB), of("kvasir:", KVASIR), of("s3:", S3))
+                    .flatMap(actions -> actions)
+                    .toList();
 
     private Actions() {}
 
@@ -59,7 +65,8 @@ public final class Actions {
         return ALL.contains(action);
     }
 
-    /// Returns the actions that a pattern matches, ignoring case; none for another AWS service.
+    /// Returns the actions that a pattern matches, ignoring case; other AWS services need not match
+    /// any.
     ///
     /// @throws InvalidArgumentException if it is malformed or misspelled
     public static List<String> matching(String pattern) {

@@ -67,6 +67,14 @@ public final class Decision {
         return outcome == Outcome.ALLOWED;
     }
 
+    /// Whether a Deny statement applies, as opposed to no statement.
+    public boolean isExplicitlyDenied() {
+        return outcome == Outcome.DENIED_BY_IDENTITY
+                || resourcePolicy
+                        .filter(policy -> policy.denies(context.request().action(), context))
+                        .isPresent();
+    }
+
     /// Returns DynamoDB's text for the caller, which reveals nothing of the policies' content.
     public String message() {
         String action = context.request().action();

@@ -75,6 +75,23 @@ public final class Structure {
         return (Double) members.get(member);
     }
 
+    /// Returns a timestamp in epoch milliseconds.
+    public Optional<Long> millis(String member) {
+        return Optional.ofNullable(fraction(member)).map(seconds -> Math.round(seconds * 1000));
+    }
+
+    /// Returns a copy in which members with the suffix are named without it.
+    public Structure withoutSuffix(String suffix) {
+        Structure copy = new Structure(shape);
+        members.forEach((name, value) ->
+                copy.put(
+                        name.endsWith(suffix)
+                                ? name.substring(0, name.length() - suffix.length())
+                                : name,
+                        value));
+        return copy;
+    }
+
     public @Nullable Structure structure(String member) {
         return (Structure) members.get(member);
     }

@@ -30,6 +30,10 @@ public record TableArn(String region, String account) {
         return of(table) + "/stream/" + label(stream);
     }
 
+    public String ofBackup(String table, String id) {
+        return of(table) + "/backup/" + id;
+    }
+
     public static String label(ChangeStream stream) {
         return LABEL.format(stream.createdAt());
     }

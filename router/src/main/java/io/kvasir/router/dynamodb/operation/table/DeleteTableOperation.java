@@ -61,7 +61,8 @@ final class DeleteTableOperation implements BlockingOperation {
         String doing =
                 switch (table.state()) {
                     case ACTIVE, UPDATING -> "";
-                    case CREATING -> "created";
+                    // Deletion cancels a restore or import.
+                    case CREATING -> table.managed().fill().isPresent() ? "" : "created";
                     case DELETING -> "deleted";
                 };
         if (!doing.isEmpty()) {

@@ -1,7 +1,6 @@
 package io.kvasir.router.dynamodb.operation.table;
 
 import static io.kvasir.router.dynamodb.shape.Shape.integer;
-import static io.kvasir.router.dynamodb.shape.Shape.oneOf;
 import static io.kvasir.router.dynamodb.shape.Shape.structure;
 import static io.kvasir.router.dynamodb.shape.Shape.text;
 
@@ -22,9 +21,6 @@ import java.util.List;
 /// The operations that read features which Kvasir does not have. Infrastructure tools call them for
 /// every table, so they respond as DynamoDB does when the feature is not in use.
 final class DisabledFeatures {
-    private static final Shape ARN = text().lengths(37, 1024);
-    private static final Shape TIMESTAMP = new Shape.Fraction();
-    private static final int EXPORTS_MAX = 25;
 
     private final Core core;
 
@@ -46,27 +42,6 @@ final class DisabledFeatures {
     private static List<Operation> lists() {
         return List.of(
                 emptyList(
-                        "BackupSummaries",
-                        structure("ListBackupsInput")
-                                .with("TableName", Shapes.TABLE)
-                                .with("Limit", integer(1, 100))
-                                .with("TimeRangeLowerBound", TIMESTAMP)
-                                .with("TimeRangeUpperBound", TIMESTAMP)
-                                .with("ExclusiveStartBackupArn", ARN)
-                                .with("BackupType", oneOf("USER", "SYSTEM", "AWS_BACKUP", "ALL"))),
-                emptyList(
-                        "ExportSummaries",
-                        structure("ListExportsInput")
-                                .with("TableArn", Shapes.TABLE)
-                                .with("MaxResults", integer(1, EXPORTS_MAX))
-                                .with("NextToken", text())),
-                emptyList(
-                        "ImportSummaryList",
-                        structure("ListImportsInput")
-                                .with("TableArn", Shapes.TABLE)
-                                .with("PageSize", integer(1, EXPORTS_MAX))
-                                .with("NextToken", text().lengths(112, 1024))),
-                emptyList(
                         "GlobalTables",
                         structure("ListGlobalTablesInput")
                                 .with("ExclusiveStartGlobalTableName", Shapes.NEW_TABLE)
@@ -77,18 +52,6 @@ final class DisabledFeatures {
     private static List<Operation> lookups() {
         String noGlobalTable = "Global table with name: '%s' does not exist.";
         return List.of(
-                notFound(
-                        structure("DescribeBackupInput").require("BackupArn", ARN),
-                        DynamoDbErrorType.BACKUP_NOT_FOUND,
-                        "Backup not found: %s"),
-                notFound(
-                        structure("DescribeExportInput").require("ExportArn", ARN),
-                        DynamoDbErrorType.EXPORT_NOT_FOUND,
-                        "Export not found: %s"),
-                notFound(
-                        structure("DescribeImportInput").require("ImportArn", ARN),
-                        DynamoDbErrorType.IMPORT_NOT_FOUND,
-                        "Import not found: %s"),
                 notFound(
                         structure("DescribeGlobalTableInput")
                                 .require("GlobalTableName", Shapes.NEW_TABLE),

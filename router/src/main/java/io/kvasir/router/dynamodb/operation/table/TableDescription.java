@@ -7,6 +7,7 @@ import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.SettingsHistory;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSize;
+import io.kvasir.model.table.managed.RestoreSummary;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.Set;
 /// @param now determines the day of `NumberOfDecreasesToday`
 public record TableDescription(Table table, TableArn arn, Instant now) {
     /// @param member `Table` or `TableDescription`
-    void write(JsonReply reply, String member) throws IOException {
+    public void write(JsonReply reply, String member) throws IOException {
         reply.startObject(member);
         reply.startList("AttributeDefinitions");
         for (KeyAttribute key : keyAttributes()) {
@@ -44,8 +45,50 @@ public record TableDescription(Table table, TableArn arn, Instant now) {
         if (table.stream().isPresent()) {
             stream(reply, table.stream().get());
         }
+        if (table.managed().restoreSummary().isPresent()) {
+            restoreSummary(reply, table.managed().restoreSummary().get());
+        }
         TableSettingMember.writeAll(table, arn, reply);
         reply.endObject();
+    }
+
+    private void restoreSummary(JsonReply reply, RestoreSummary summary) throws IOException {
+        reply.startObject("RestoreSummary");
+        if (summary.backupId().isPresent()) {
+            reply.text(
+                    "SourceBackupArn",
+                    arn.ofBackup(summary.sourceTable(), summary.backupId().get()));
+        }
+        reply.text("SourceTableArn", arn.of(summary.sourceTable()));
+        reply.time("RestoreDateTime", summary.time());
+        reply.flag("RestoreInProgress", table.state() == Table.State.CREATING);
+        reply.endObject();
+    }
+
+    /// Writes the members of a backup's `SourceTableDetails` that define the table.
+    public void writeSourceDetails(JsonReply reply) throws IOException {
+        Capacity capacity = table.settings().capacity();
+        keySchema(reply, table.keySchema());
+        reply.time("TableCreationDateTime", table.createdAt());
+        throughput(reply, capacity, SettingsHistory.NONE, now);
+        reply.text(
+                "BillingMode",
+                capacity instanceof Capacity.OnDemand ? "PAY_PER_REQUEST" : "PROVISIONED");
+    }
+
+    /// Writes the members of a backup's `SourceTableFeatureDetails`.
+    public void writeSourceFeatures(JsonReply reply) throws IOException {
+        new IndexDescriptions(table, arn, now).write(reply);
+        if (table.stream().isPresent()) {
+            streamSpecification(reply, "StreamDescription", table.stream().get());
+        }
+        if (table.expiry().isOn()) {
+            reply.startObject("TimeToLiveDescription");
+            reply.text("TimeToLiveStatus", table.expiry().name());
+            reply.text("AttributeName", table.settings().timeToLiveAttribute().orElseThrow());
+            reply.endObject();
+        }
+        TableSettingMember.writeEncryption(table, arn, reply);
     }
 
     public static void keySchema(JsonReply reply, KeySchema schema) throws IOException {
@@ -66,14 +109,19 @@ public record TableDescription(Table table, TableArn arn, Instant now) {
                 : table.state();
     }
 
-    /// A disabled stream still appears as the latest stream.
-    private void stream(JsonReply reply, ChangeStream stream) throws IOException {
+    private static void streamSpecification(JsonReply reply, String member, ChangeStream stream)
+            throws IOException {
         if (stream.state().isOn()) {
-            reply.startObject("StreamSpecification");
+            reply.startObject(member);
             reply.flag("StreamEnabled", true);
             reply.text("StreamViewType", stream.view().name());
             reply.endObject();
         }
+    }
+
+    /// A disabled stream still appears as the latest stream.
+    private void stream(JsonReply reply, ChangeStream stream) throws IOException {
+        streamSpecification(reply, "StreamSpecification", stream);
         reply.text("LatestStreamLabel", TableArn.label(stream));
         reply.text("LatestStreamArn", arn.of(table.name().value(), stream));
     }

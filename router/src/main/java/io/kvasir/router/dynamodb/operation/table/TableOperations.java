@@ -23,9 +23,7 @@ public final class TableOperations {
                         new UntagResourceOperation(core, arn),
                         new ListTagsOfResourceOperation(core, arn),
                         new UpdateTimeToLiveOperation(core),
-                        new DescribeTimeToLiveOperation(core),
-                        new DescribeContinuousBackupsOperation(core),
-                        new UpdateContinuousBackupsOperation(core));
+                        new DescribeTimeToLiveOperation(core));
         return Stream.of(
                         managing,
                         new PolicyOperations(core, arn).all(),

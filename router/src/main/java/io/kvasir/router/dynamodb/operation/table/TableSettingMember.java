@@ -81,8 +81,7 @@ record TableSettingMember(String name, Shape shape, Reader reader, Writer writer
         }
     }
 
-    private static void writeEncryption(Table table, TableArn arn, JsonReply reply)
-            throws IOException {
+    static void writeEncryption(Table table, TableArn arn, JsonReply reply) throws IOException {
         if (table.settings().serverSideEncryption()) {
             reply.startObject("SSEDescription");
             reply.text("Status", "ENABLED");

@@ -1,0 +1,204 @@
+package io.kvasir.router.access;
+
+import io.kvasir.jobs.backup.Backups;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.v1.CreateBackupRequest;
+import io.kvasir.proto.v1.DescribeBackupRequest;
+import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.TableAdmin;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// The authorization of backups, restores, exports and imports, for both APIs. Methods block.
+///
+/// These calls copy whole tables. Besides their own action they require that no policy denies
+/// reading the source or writing the target, so a copy cannot get round a Deny.
+public final class ArchiveAccess {
+    private static final List<String> READS = List.of("GetItem", "Query", "Scan");
+    private static final List<String> WRITES = List.of("CreateTable", "PutItem");
+
+    /// The source does not exist, which the call itself reports once it is authorized.
+    private static final Set<ErrorCode> ABSENT =
+            Set.of(
+                    ErrorCode.TABLE_NOT_FOUND,
+                    ErrorCode.BACKUP_NOT_FOUND,
+                    ErrorCode.RECOVERY_UNAVAILABLE,
+                    ErrorCode.INVALID_RESTORE_TIME);
+
+    private final RequestGuard guard;
+    private final AccessControl control;
+
+    /// A table with the metadata that decides about it.
+    ///
+    /// @param allowing the metadata whose tags and policy can allow a request
+    /// @param denying the metadata whose tags and policy can deny one
+    private record Source(Resource table, Optional<Table> allowing, Optional<Table> denying) {}
+
+    ArchiveAccess(RequestGuard guard, AccessControl control) {
+        this.guard = guard;
+        this.control = control;
+    }
+
+    /// A backup of all tables needs the action on `table/*`, and on each of them.
+    public void requireBackup(CreateBackupRequest request) {
+        String action = "CreateBackup";
+        if (!request.getAllTables()) {
+            request.getTablesList().stream()
+                    .distinct()
+                    .forEach(name ->
+                            guard.require(
+                                    Permission.dynamoDb(action, Resource.of(new TableName(name)))));
+            return;
+        }
+        guard.require(Permission.dynamoDb(action, Resource.TABLES));
+        Optional<TableName> after = Optional.empty();
+        do {
+            TableAdmin.TablePage page =
+                    DataPlane.await(control.tables.list(after, 100, guard.lookup()));
+            page.tables().stream()
+                    .filter(name -> !name.value().startsWith("kvasir."))
+                    .forEach(name -> guard.require(Permission.dynamoDb(action, Resource.of(name))));
+            after = page.lastEvaluatedTable();
+        } while (after.isPresent());
+    }
+
+    /// @param named the table that the request names, or [Resource#TABLES]
+    public void requireOnBackup(String action, Resource named, String id) {
+        Source source = backup(action, named, id);
+        require(Permission.dynamoDb(action, source.table.child("backup", id)), source);
+        guard.requireNotDenied(Permission.dynamoDb(action, source.table), source.denying);
+    }
+
+    /// Requires a restore into a new table.
+    public void requireRestore(RestoreSource from, Resource named, Resource target) {
+        requireRestoreFrom(from, named);
+        guard.requireOnNewTable(Permission.dynamoDb("PutItem", target).onAllData());
+        guard.requireNotDenied(Permission.dynamoDb(restoreAction(from), target), Optional.empty());
+        requireWritable(target);
+    }
+
+    /// Requires reading an earlier state of a table.
+    ///
+    /// @param named for a backup, the table that the request names, or [Resource#TABLES]
+    public void requireRestoreFrom(RestoreSource from, Resource named) {
+        String action = restoreAction(from);
+        String id = from.getBackupId();
+        Source source = id.isEmpty() ? pointInTime(action, from) : backup(action, named, id);
+        requireReadable(
+                action, id.isEmpty() ? source.table : source.table.child("backup", id), source);
+    }
+
+    public void requireExport(RestoreSource from, String archive, String prefix) {
+        String action = "ExportTableToPointInTime";
+        Source source = pointInTime(action, from);
+        requireReadable(action, source.table, source);
+        String directory = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
+        guard.require(Permission.s3("PutObject", Resource.objects(archive, directory)));
+    }
+
+    /// The prefix needs its own permission, because it may hold the export of any table.
+    public void requireImport(String archive, String prefix, Resource target) {
+        guard.requireOnNewTable(Permission.dynamoDb("ImportTable", target).onAllData());
+        requireWritable(target);
+        guard.require(Permission.s3("GetObject", Resource.objects(archive, prefix)));
+    }
+
+    private static String restoreAction(RestoreSource from) {
+        return from.getBackupId().isEmpty()
+                ? "RestoreTableToPointInTime"
+                : "RestoreTableFromBackup";
+    }
+
+    private void requireReadable(String action, Resource resource, Source source) {
+        require(Permission.dynamoDb(action, resource).onAllData(), source);
+        Stream.concat(Stream.of(action), READS.stream())
+                .forEach(read ->
+                        guard.requireNotDenied(
+                                Permission.dynamoDb(read, source.table).onAllData(),
+                                source.denying));
+    }
+
+    private void requireWritable(Resource target) {
+        WRITES.forEach(write ->
+                guard.requireNotDenied(
+                        Permission.dynamoDb(write, target).onAllData(), Optional.empty()));
+    }
+
+    private void require(Permission permission, Source source) {
+        guard.requireNotDenied(permission, source.denying);
+        guard.grant(permission, source.allowing);
+    }
+
+    private Source backup(String action, Resource named, String id) {
+        var request = DescribeBackupRequest.newBuilder().setId(id).build();
+        return archived(
+                        Permission.dynamoDb(action, named.child("backup", id)),
+                        backups -> backups.describeBackup(request, guard.lookup()).getTable())
+                .filter(source -> named.table().isEmpty() || source.table.equals(named))
+                .orElseGet(() -> live(named));
+    }
+
+    private Source pointInTime(String action, RestoreSource from) {
+        Source live = live(Resource.of(new TableName(from.getTable())));
+        Permission permission = Permission.dynamoDb(action, live.table).onAllData();
+        if (live.allowing.isPresent()) {
+            // Resolving makes the table's partitions work, which a denied caller must not cause.
+            guard.check(permission, live.allowing);
+        }
+        return archived(permission, backups -> backups.points().resolve(from).getTable())
+                .orElse(live);
+    }
+
+    /// @param permission what a caller needs to learn why the look-up failed
+    private Optional<Source> archived(
+            Permission permission, Function<Backups, io.kvasir.proto.v1.Table> lookup) {
+        try {
+            // A backup whose manifest is corrupt has no table.
+            return control.backups
+                    .map(lookup)
+                    .filter(table -> !table.getName().isEmpty())
+                    .map(table -> source(ClusterCodec.fromWire(table)));
+        } catch (RequestFailedException e) {
+            if (ABSENT.contains(e.code())) {
+                return Optional.empty();
+            }
+            guard.recheck(permission);
+            throw e;
+        }
+    }
+
+    private Source live(Resource named) {
+        Optional<Table> table =
+                named.table()
+                        .flatMap(name ->
+                                control.tables.cached(name).or(() -> guard.described(name)));
+        return new Source(named, table, table);
+    }
+
+    /// Once a table is gone, its archived policy only denies, because an Allow may have been
+    /// revoked since. A later table of the same name has no say.
+    private Source source(Table archived) {
+        Source live = live(Resource.of(archived.name()));
+        if (live.allowing
+                .filter(table ->
+                        table.id().equals(archived.id()) && table.state() != Table.State.DELETING)
+                .isPresent()) {
+            return live;
+        }
+        Optional<Table> tagsOnly =
+                Optional.of(
+                        archived.with(archived.settings().withResourcePolicy(Optional.empty())));
+        boolean overrides =
+                guard.denial(Permission.kvasir("RecoverResourcePolicy", live.table), tagsOnly)
+                        .isEmpty();
+        return new Source(live.table, tagsOnly, overrides ? tagsOnly : Optional.of(archived));
+    }
+}

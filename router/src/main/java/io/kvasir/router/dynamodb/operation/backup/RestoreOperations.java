@@ -1,0 +1,104 @@
+package io.kvasir.router.dynamodb.operation.backup;
+
+import static io.kvasir.router.dynamodb.shape.Shape.flag;
+import static io.kvasir.router.dynamodb.shape.Shape.structure;
+
+import io.kvasir.jobs.backup.Backups;
+import io.kvasir.model.table.Table;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.proto.v1.RestoreTableRequest;
+import io.kvasir.router.dynamodb.error.DynamoDbException;
+import io.kvasir.router.dynamodb.json.JsonReply;
+import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.Call;
+import io.kvasir.router.dynamodb.operation.ChildArn;
+import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
+import io.kvasir.router.dynamodb.operation.SimpleOperation;
+import io.kvasir.router.dynamodb.operation.TableArn;
+import io.kvasir.router.dynamodb.operation.table.RestoreOverrides;
+import io.kvasir.router.dynamodb.operation.table.TableDescription;
+import io.kvasir.router.dynamodb.shape.Shape;
+import io.kvasir.router.dynamodb.shape.Shapes;
+import java.util.List;
+import java.util.Optional;
+
+/// The RestoreTableFromBackup and RestoreTableToPointInTime operations.
+public final class RestoreOperations {
+    private static final Shape.Structure FROM_BACKUP =
+            RestoreOverrides.addedTo(
+                    structure("RestoreTableFromBackupInput")
+                            .require("TargetTableName", Shapes.NEW_TABLE)
+                            .require("BackupArn", BackupCalls.ARN));
+    private static final Shape.Structure TO_TIME =
+            RestoreOverrides.addedTo(
+                    structure("RestoreTableToPointInTimeInput")
+                            .with("SourceTableArn", Shapes.TABLE)
+                            .with("SourceTableName", Shapes.NEW_TABLE)
+                            .require("TargetTableName", Shapes.NEW_TABLE)
+                            .with("UseLatestRestorableTime", flag())
+                            .with("RestoreDateTime", new Shape.Fraction()));
+
+    private final BackupCalls calls;
+    private final TableArn arn;
+
+    /// @param backups empty if the router has no archive
+    public RestoreOperations(Core core, Optional<Backups> backups, TableArn arn) {
+        this.calls = new BackupCalls(core, backups);
+        this.arn = arn;
+    }
+
+    public List<Operation> all() {
+        return List.of(
+                new SimpleOperation(FROM_BACKUP, this::restore),
+                new SimpleOperation(TO_TIME, this::restore));
+    }
+
+    /// Returns the state that a request of either operation asks for.
+    public static RestoreSource source(Structure request) {
+        RestoreSource.Builder source = RestoreSource.newBuilder();
+        if (request.has("BackupArn")) {
+            return source.setBackupId(ChildArn.parse("backup", request.text("BackupArn", "")).id())
+                    .build();
+        }
+        if (request.has("SourceTableName") == request.has("SourceTableArn")) {
+            throw DynamoDbException.validation(
+                    "Exactly one of SourceTableName and SourceTableArn is required");
+        }
+        if (request.flag("UseLatestRestorableTime") == request.has("RestoreDateTime")) {
+            throw DynamoDbException.validation(
+                    "Exactly one of RestoreDateTime and UseLatestRestorableTime is required");
+        }
+        request.millis("RestoreDateTime").ifPresent(source::setTimeMs);
+        return source.setTable(
+                        Core.name(
+                                        request.text(
+                                                "SourceTableName",
+                                                request.text("SourceTableArn", "")))
+                                .value())
+                .build();
+    }
+
+    private byte[] restore(Structure request, Call call) {
+        RestoreSource source = source(request);
+        Table archived =
+                ClusterCodec.fromWire(
+                        request.has("BackupArn")
+                                ? calls.named(request, call).getTable()
+                                : calls.run(call, (backups, by) -> backups.points().resolve(source))
+                                        .getTable());
+        RestoreTableRequest restore =
+                RestoreOverrides.of(request, archived)
+                        .setSource(source)
+                        .setTargetTable(request.text("TargetTableName", ""))
+                        .build();
+        Table created =
+                ClusterCodec.fromWire(
+                        calls.run(call, (backups, by) -> backups.restoreTable(restore, by))
+                                .getTable());
+        return JsonReply.object(reply ->
+                new TableDescription(created.in(Table.State.CREATING), arn, created.createdAt())
+                        .write(reply, "TableDescription"));
+    }
+}
