@@ -1,8 +1,11 @@
 package io.kvasir.replication;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.ReplicaId;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /// The local replica of one group. No method blocks, and no future completes exceptionally.
 public interface ReplicatedLog {
@@ -38,6 +41,17 @@ public interface ReplicatedLog {
     /// On a member of a new group: starts an election as soon as a majority is running, without
     /// waiting for the election timeout. Best effort.
     default void campaign() {}
+
+    /// The position of the last entry in the local log, committed or not.
+    default LogPosition lastPosition() {
+        return LogPosition.NONE;
+    }
+
+    /// Reads the local log after an index, including uncommitted entries. Unlike the other methods,
+    /// it blocks.
+    default void readAfter(long index, BiConsumer<LogPosition, Bytes> reader) throws IOException {
+        throw new IOException("this log cannot be read");
+    }
 
     /// The result of a membership change or transfer. Only the observed configuration is
     /// authoritative.

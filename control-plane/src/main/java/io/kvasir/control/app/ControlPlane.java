@@ -12,9 +12,12 @@ import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
+import io.kvasir.control.service.ClusterGuard;
 import io.kvasir.control.service.ClusterService;
 import io.kvasir.control.service.HeartbeatService;
+import io.kvasir.control.service.LastHeartbeats;
 import io.kvasir.control.service.LeaderGate;
+import io.kvasir.control.service.MaintenanceService;
 import io.kvasir.control.service.MapPublisher;
 import io.kvasir.control.service.MemberAddresses;
 import io.kvasir.control.service.OperatorCalls;
@@ -77,6 +80,7 @@ public final class ControlPlane implements AutoCloseable {
             PrometheusMeterRegistry meters,
             ServerTls tls,
             TlsReports tlsReports,
+            LastHeartbeats heartbeats,
             PeerClient client,
             ControlStateMachine stateMachine,
             RatisReplicationServer replication,
@@ -145,6 +149,7 @@ public final class ControlPlane implements AutoCloseable {
                 meters,
                 tls,
                 new TlsReports(config.id(), tls::status),
+                new LastHeartbeats(),
                 client,
                 stateMachine,
                 replication,
@@ -225,7 +230,7 @@ public final class ControlPlane implements AutoCloseable {
                                         publisher,
                                         reconciler,
                                         peersService),
-                                List.of(),
+                                List.of(new ClusterGuard(parts.stateMachine()::state)),
                                 Set.of(),
                                 parts.tls().grpc()));
         if (config.peers().isEmpty()) {
@@ -334,7 +339,9 @@ public final class ControlPlane implements AutoCloseable {
                         shares,
                         hotKeys,
                         parts.tlsReports(),
+                        parts.heartbeats(),
                         parts.meters()),
+                new MaintenanceService(parts.cluster(), parts.gate(), commands, parts.heartbeats()),
                 peersService);
     }
 

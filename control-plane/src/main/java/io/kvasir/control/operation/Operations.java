@@ -117,6 +117,7 @@ public final class Operations {
     private void child(PartitionEntry entry) {
         boolean young =
                 entry.origin().isPresent()
+                        && !entry.isReplacing()
                         && entry.rangeSince().plus(CHILD_WATCHED).isAfter(now)
                         && snapshot.observed().group(entry.id()).isEmpty();
         if (young) {

@@ -86,9 +86,10 @@ public record Assignment(
                             snapshot.group(entry.id()).map(GroupReport::leader),
                             members(snapshot, entry),
                             dropping.stream().filter(each -> isIn(each, entry)).toList(),
-                            changing.stream()
-                                    .filter(each -> isIn(each.table().keyspace(), entry))
-                                    .toList(),
+                            (entry.isReplacing() ? withRules(snapshot) : changing)
+                                    .stream()
+                                            .filter(each -> isIn(each.table().keyspace(), entry))
+                                            .toList(),
                             snapshot.state().split(entry.id()),
                             snapshot.state()
                                     .merge(entry.id())
@@ -178,5 +179,12 @@ public record Assignment(
 
     private static boolean isIn(KeyspaceId keyspace, PartitionEntry entry) {
         return GlobalKey.keyspaceRange(keyspace).overlaps(entry.range());
+    }
+
+    /// A replacement may start from a replica that has missed any of these rules.
+    private static List<TableEntry> withRules(ClusterSnapshot snapshot) {
+        return snapshot.state().tables().values().stream()
+                .filter(table -> table.rulesVersion() > 0)
+                .toList();
     }
 }

@@ -38,9 +38,14 @@ public final class LiveCluster {
 
     public void onLeadership(Leadership leadership) {
         if (leadership.ready() && !leading) {
-            observed.set(Observed.since(nanoClock.getAsLong()));
+            forgetReports();
         }
         leading = leadership.ready();
+    }
+
+    /// Starts observing again, so that no node counts as dead before it could report.
+    public void forgetReports() {
+        observed.set(Observed.since(nanoClock.getAsLong()));
     }
 
     public boolean isLeading() {

@@ -125,6 +125,9 @@ public final class Reconciler implements AutoCloseable {
 
     private void round() throws InterruptedException {
         ClusterSnapshot snapshot = cluster.snapshot();
+        if (snapshot.state().isRecovering()) {
+            return;
+        }
         long begun = cluster.nowNanos();
         operations =
                 operations.observed(

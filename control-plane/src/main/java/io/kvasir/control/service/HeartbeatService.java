@@ -33,6 +33,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
     private final CapacityShares shares;
     private final HotKeys hotKeys;
     private final TlsReports tls;
+    private final LastHeartbeats last;
     private final Counter heartbeats;
 
     /// @param underReplicated the count from the last plan
@@ -44,6 +45,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
             CapacityShares shares,
             HotKeys hotKeys,
             TlsReports tls,
+            LastHeartbeats last,
             MeterRegistry meters) {
         this.cluster = cluster;
         this.commands = commands;
@@ -52,6 +54,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
         this.shares = shares;
         this.hotKeys = hotKeys;
         this.tls = tls;
+        this.last = last;
         this.heartbeats =
                 Counter.builder("kvasir.control.heartbeats")
                         .description("Heartbeats handled by this control plane as leader")
@@ -65,12 +68,14 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
                 () -> {
                     gate.requireLeading();
                     NodeReport report = NodeReports.fromWire(request, cluster.nowNanos());
-                    rejectIncompatibleNode(cluster.snapshot().state(), request, report);
-                    register(report.node());
+                    admit(request, report);
                     cluster.recordReport(report);
                     hotKeys.record(request.getHotKeysList(), report.atNanos());
                     heartbeats.increment();
                     ClusterSnapshot snapshot = cluster.snapshot();
+                    if (snapshot.state().isRecovering()) {
+                        throw ClusterGuard.recovering();
+                    }
                     tls.recordNode(
                             report.node().id(),
                             request.getTls(),
@@ -81,6 +86,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
                                     Assignment.of(snapshot, report),
                                     underReplicated.getAsInt())
                             .toBuilder()
+                            .setCluster(clusterToJoin(snapshot.state(), request))
                             .addAllShares(
                                     shares.allocate(
                                             snapshot.state(),
@@ -89,6 +95,32 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
                                             report.atNanos()))
                             .build();
                 });
+    }
+
+    private void admit(HeartbeatRequest request, NodeReport report) throws InterruptedException {
+        ClusterState state = cluster.snapshot().state();
+        if (state.isRecoverable()) {
+            last.record(request, report.atNanos());
+            if (state.isRecovering()
+                    || (request.getCluster() != 0 && !report.replicas().isEmpty())) {
+                throw refused(
+                        report.node(),
+                        "it belongs to cluster "
+                                + new ClusterId(request.getCluster())
+                                + ", but this control plane is empty; check its control-planes setting, or run `kvasir cluster recover`");
+            }
+        }
+        rejectIncompatibleNode(state, request, report);
+        register(report.node());
+        last.record(request, report.atNanos());
+    }
+
+    /// A node keeps its cluster id for good, so it gets none while a recovery may still replace the
+    /// id.
+    private static long clusterToJoin(ClusterState state, HeartbeatRequest request) {
+        return state.isRecoverable() && request.getCluster() == 0
+                ? 0
+                : state.id().map(ClusterId::value).orElse(0L);
     }
 
     /// Partition and keyspace ids repeat across clusters, so a node of another cluster would apply

@@ -178,6 +178,10 @@ public final class MapPublisher implements AutoCloseable {
             return;
         }
         MapView now = view();
+        if (now.state().isRecovering()) {
+            end(ClusterGuard.recovering());
+            return;
+        }
         sendDeltas(now);
         sendFullMaps(now, cluster.nowNanos());
     }
@@ -202,7 +206,7 @@ public final class MapPublisher implements AutoCloseable {
                 continue;
             }
             if (!from.containsKey(sent)) {
-                if (from.size() >= VIEWS_MAX) {
+                if (from.size() >= VIEWS_MAX || isRecoveredSince(sent, now)) {
                     watcher.sent = null;
                     turns.first(watcher);
                     continue;
@@ -216,6 +220,10 @@ public final class MapPublisher implements AutoCloseable {
                         steps.increment();
                     });
         }
+    }
+
+    private static boolean isRecoveredSince(MapView sent, MapView now) {
+        return sent.state().id().isPresent() && !sent.state().id().equals(now.state().id());
     }
 
     private void sendFullMaps(MapView now, long nowNanos) {

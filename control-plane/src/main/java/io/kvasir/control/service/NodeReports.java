@@ -10,6 +10,7 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.Assignment;
 import io.kvasir.control.reconcile.ClusterTime;
 import io.kvasir.control.reconcile.MergeOrder;
+import io.kvasir.control.recovery.QuorumRecovery;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StateCodec;
 import io.kvasir.control.state.TableRulesCodec;
@@ -149,7 +150,11 @@ final class NodeReports {
                         .setLevel(snapshot.state().level().value())
                         .setCluster(snapshot.state().id().map(ClusterId::value).orElse(0L));
         for (ReplicaReport replica : report.replicas()) {
-            if (snapshot.state().isGone(replica.partition())) {
+            if (snapshot.state().retired().contains(replica.partition())) {
+                if (!QuorumRecovery.isSource(snapshot, replica.partition())) {
+                    wire.addRetiredPartitions(replica.partition().value());
+                }
+            } else if (snapshot.state().isGone(replica.partition())) {
                 wire.addGonePartitions(replica.partition().value());
             }
         }

@@ -374,7 +374,7 @@ public final class OperatorCalls {
         return WhyNot.of(snapshot, reconciler.limits(), reconciler.lastPlan(), entry);
     }
 
-    private static PartitionEntry entry(ClusterSnapshot snapshot, long partition) {
+    static PartitionEntry entry(ClusterSnapshot snapshot, long partition) {
         PartitionId id = new PartitionId(partition);
         return snapshot.state()
                 .partition(id)

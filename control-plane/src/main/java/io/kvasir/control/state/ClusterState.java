@@ -6,9 +6,12 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.model.table.Index;
+import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +39,9 @@ public final class ClusterState {
     private TreePMap<PartitionId, SplitEntry> splits = TreePMap.empty();
     private TreePMap<PartitionId, MergeEntry> merges = TreePMap.empty();
     private TreePSet<NodeId> draining = TreePSet.empty();
+    private TreePSet<PartitionId> retired = TreePSet.empty();
+    private boolean recovering;
+    private @Nullable String leaderZone;
     // Lookup indexes derived from the fields above.
     private TreePSet<TableName> dropping = TreePSet.empty();
     private TreePSet<TableName> changing = TreePSet.empty();
@@ -48,8 +54,15 @@ public final class ClusterState {
     private ClusterState(ClusterState from) {
         version = from.version;
         lastEntry = from.lastEntry;
-        counters = from.counters;
         mark = from.mark;
+        copyContents(from);
+    }
+
+    private void copyContents(ClusterState from) {
+        counters = from.counters;
+        retired = from.retired;
+        recovering = from.recovering;
+        leaderZone = from.leaderZone;
         nodes = from.nodes;
         tables = from.tables;
         partitions = from.partitions;
@@ -90,7 +103,7 @@ public final class ClusterState {
 
     /// @param features the plural subject of the error message
     /// @throws InvalidArgumentException if the cluster is below the level
-    void requireLevel(Level needed, String features) {
+    public void requireLevel(Level needed, String features) {
         if (!level().has(needed)) {
             throw new InvalidArgumentException(
                     features
@@ -163,6 +176,43 @@ public final class ClusterState {
         return partition.value() <= counters.partitions()
                 && !partitions.containsKey(partition)
                 && splits.values().stream().noneMatch(split -> split.child().equals(partition));
+    }
+
+    /// The partitions that were replaced after losing their quorum.
+    public NavigableSet<PartitionId> retired() {
+        return retired;
+    }
+
+    /// Whether the state is partly recovered, and so must be neither served nor acted on.
+    public boolean isRecovering() {
+        return recovering;
+    }
+
+    /// Whether another cluster's state may replace this one.
+    public boolean isRecoverable() {
+        return recovering || partitions.isEmpty();
+    }
+
+    /// The operator's choice, which overrides the setting; an empty name means no preference.
+    public Optional<String> leaderZone() {
+        return Optional.ofNullable(leaderZone);
+    }
+
+    /// The names of the tables and global indexes (`table/index`) with keys in a range.
+    public List<String> tablesIn(KeyRange range) {
+        List<String> names = new ArrayList<>();
+        for (TableEntry entry : tables.values()) {
+            Table table = entry.table();
+            if (GlobalKey.keyspaceRange(table.keyspace()).overlaps(range)) {
+                names.add(table.name().value());
+            }
+            for (Index index : table.indexes()) {
+                if (index.isGlobal() && GlobalKey.keyspaceRange(index.keyspace()).overlaps(range)) {
+                    names.add(table.name() + "/" + index.name());
+                }
+            }
+        }
+        return names;
     }
 
     /// The nodes being drained.
@@ -250,7 +300,7 @@ public final class ClusterState {
     /// The state after one entry: `records` replayed and the version incremented.
     public ClusterState apply(EntryStamp stamp, List<StateRecord> records) {
         ClusterState next = replay(records);
-        next.version = version + 1;
+        next.version++;
         next.lastEntry = stamp;
         return next;
     }
@@ -294,6 +344,16 @@ public final class ClusterState {
             case StateRecord.MergeRemoved removed -> merges = merges.minus(removed.left());
             case StateRecord.CountersPut put -> counters = put.counters();
             case StateRecord.ClusterPut put -> mark = put.mark();
+            case StateRecord.RecoveryBegun _ -> {
+                copyContents(EMPTY);
+                recovering = true;
+            }
+            case StateRecord.RecoveryFinished finished -> {
+                version = Math.max(version, finished.versionMin());
+                recovering = false;
+            }
+            case StateRecord.PartitionRetired gone -> retired = retired.plus(gone.id());
+            case StateRecord.LeaderZonePut put -> leaderZone = put.zone();
         }
     }
 
@@ -348,6 +408,9 @@ public final class ClusterState {
                 && partitions.equals(that.partitions)
                 && splits.equals(that.splits)
                 && merges.equals(that.merges)
+                && retired.equals(that.retired)
+                && recovering == that.recovering
+                && Objects.equals(leaderZone, that.leaderZone)
                 && draining.equals(that.draining);
     }
 

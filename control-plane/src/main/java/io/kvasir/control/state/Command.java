@@ -196,4 +196,27 @@ public sealed interface Command {
     ///
     /// @param drawn the cluster id to use if there is none yet
     record RaiseLevel(Level to, ClusterId drawn) implements Command {}
+
+    /// Starts, or starts again, to rebuild the state of a control plane that has no partitions.
+    record BeginRecovery() implements Command {}
+
+    /// Adds a part of the recovered state, which may exceed one log entry.
+    record AddRecovered(List<StateRecord> records) implements Command {}
+
+    /// Takes on the recovered cluster's identity, and resumes service.
+    record FinishRecovery(ClusterId cluster, long versionMin) implements Command {}
+
+    /// Replaces a partition that has lost its quorum with a new one that has a single replica.
+    ///
+    /// @param source the replica on that node to copy; epoch 0 to start empty
+    record ReplacePartition(
+            PartitionId partition,
+            Epoch epoch,
+            ReplicaId replica,
+            PartitionOrigin source,
+            Instant now)
+            implements Command {}
+
+    /// @param zone empty for no preference
+    record SetLeaderZone(String zone) implements Command {}
 }

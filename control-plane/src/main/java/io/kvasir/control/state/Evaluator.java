@@ -64,6 +64,12 @@ public final class Evaluator {
             case Command.MarkNode mark -> NodeChanges.mark(state, mark);
             case Command.RemoveNode remove -> NodeChanges.remove(state, remove);
             case Command.RaiseLevel raise -> raiseLevel(state, raise);
+            case Command.BeginRecovery _ -> RecoveryChanges.begin(state);
+            case Command.AddRecovered add -> RecoveryChanges.add(state, add.records());
+            case Command.FinishRecovery finish -> RecoveryChanges.finish(state, finish);
+            case Command.ReplacePartition replace -> RecoveryChanges.replace(state, replace);
+            case Command.SetLeaderZone set ->
+                    Evaluation.done(new StateRecord.LeaderZonePut(set.zone()));
         };
     }
 

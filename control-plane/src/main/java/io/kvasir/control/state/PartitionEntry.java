@@ -64,6 +64,11 @@ public record PartitionEntry(
         return formation == Formation.PENDING;
     }
 
+    /// Whether it is yet to be copied from its origin, a partition that lost its quorum.
+    public boolean isReplacing() {
+        return isForming() && origin.isPresent();
+    }
+
     /// Older versions created the initial partitions without a timestamp.
     public boolean isDated() {
         return rangeSince.isAfter(Instant.EPOCH);
@@ -80,9 +85,9 @@ public record PartitionEntry(
                 epoch,
                 range,
                 replicas,
-                Formation.FOUNDERS,
+                isReplacing() ? Formation.CHANGED : Formation.FOUNDERS,
                 preferredLeader,
-                origin,
+                Optional.empty(),
                 rangeSince,
                 departures);
     }

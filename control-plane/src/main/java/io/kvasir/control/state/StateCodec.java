@@ -65,6 +65,9 @@ public final class StateCodec {
         state.draining().forEach(node -> wire.addNodeMarks(mark(node, true)));
         state.splits().values().forEach(entry -> wire.addSplits(toWire(entry)));
         state.merges().values().forEach(entry -> wire.addMerges(MergeCodec.toWire(entry)));
+        wire.setRecovering(state.isRecovering());
+        state.retired().forEach(id -> wire.addRetiredPartitions(id.value()));
+        state.leaderZone().ifPresent(wire::setLeaderZone);
         state.mark().ifPresent(mark -> wire.setCluster(toWire(mark)));
         return wire.build().toByteArray();
     }
@@ -73,6 +76,15 @@ public final class StateCodec {
         try {
             ControlSnapshot wire = ControlSnapshot.parseFrom(bytes);
             List<StateRecord> records = new ArrayList<>();
+            if (wire.getRecovering()) {
+                records.add(new StateRecord.RecoveryBegun());
+            }
+            if (wire.hasLeaderZone()) {
+                records.add(new StateRecord.LeaderZonePut(wire.getLeaderZone()));
+            }
+            for (long id : wire.getRetiredPartitionsList()) {
+                records.add(new StateRecord.PartitionRetired(new PartitionId(id)));
+            }
             records.add(new StateRecord.CountersPut(fromWire(wire.getCounters())));
             wire.getNodesList()
                     .forEach(node ->
@@ -117,6 +129,11 @@ public final class StateCodec {
             case StateRecord.MergeRemoved removed -> wire.setMergeRemoved(removed.left().value());
             case StateRecord.CountersPut put -> wire.setCounters(toWire(put.counters()));
             case StateRecord.ClusterPut put -> wire.setCluster(toWire(put.mark()));
+            case StateRecord.RecoveryBegun _ -> wire.setRecoveryBegun(true);
+            case StateRecord.RecoveryFinished finished ->
+                    wire.setRecoveryFinished(finished.versionMin());
+            case StateRecord.PartitionRetired gone -> wire.setPartitionRetired(gone.id().value());
+            case StateRecord.LeaderZonePut put -> wire.setLeaderZone(put.zone());
         }
         return wire.build();
     }
@@ -140,6 +157,11 @@ public final class StateCodec {
                     new StateRecord.MergeRemoved(new PartitionId(wire.getMergeRemoved()));
             case COUNTERS -> new StateRecord.CountersPut(fromWire(wire.getCounters()));
             case CLUSTER -> fromWire(wire.getCluster());
+            case RECOVERY_BEGUN -> new StateRecord.RecoveryBegun();
+            case RECOVERY_FINISHED -> new StateRecord.RecoveryFinished(wire.getRecoveryFinished());
+            case PARTITION_RETIRED ->
+                    new StateRecord.PartitionRetired(new PartitionId(wire.getPartitionRetired()));
+            case LEADER_ZONE -> new StateRecord.LeaderZonePut(wire.getLeaderZone());
             case RECORD_NOT_SET ->
                     throw new IllegalStateException(
                             "A committed record is of a kind that this version does not know;"

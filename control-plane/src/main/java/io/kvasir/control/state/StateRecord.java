@@ -32,4 +32,13 @@ public sealed interface StateRecord {
     record CountersPut(Counters counters) implements StateRecord {}
 
     record ClusterPut(ClusterMark mark) implements StateRecord {}
+
+    /// Clears everything but the cluster's mark and version.
+    record RecoveryBegun() implements StateRecord {}
+
+    record RecoveryFinished(long versionMin) implements StateRecord {}
+
+    record PartitionRetired(PartitionId id) implements StateRecord {}
+
+    record LeaderZonePut(String zone) implements StateRecord {}
 }

@@ -123,6 +123,18 @@ final class Assignments {
         return gone;
     }
 
+    /// The partitions that this node reported but that were replaced after losing their quorum.
+    synchronized List<PartitionId> retired() {
+        return fresh == null
+                ? List.of()
+                : fresh.getRetiredPartitionsList().stream().map(PartitionId::new).toList();
+    }
+
+    /// The last accepted response, which may predate this process.
+    synchronized HeartbeatResponse last() {
+        return kept;
+    }
+
     /// The time since the last response arrived.
     synchronized long ageNanos(long nowNanos) {
         return nowNanos - freshNanos;

@@ -1,6 +1,7 @@
 package io.kvasir.node.app;
 
 import io.grpc.ChannelCredentials;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
@@ -25,6 +26,7 @@ final class ControlPlaneLink implements AutoCloseable {
     private final ControlPlaneCalls calls;
     private final InstantSource wallClock;
     private boolean reachable = true;
+    private boolean rejected;
     private long promptNowMs;
 
     ControlPlaneLink(
@@ -50,10 +52,13 @@ final class ControlPlaneLink implements AutoCloseable {
             if (!reachable) {
                 LOG.info("the control plane is reachable again");
             }
+            rejected = false;
             reachable = true;
             return Optional.of(response);
         } catch (RequestFailedException e) {
-            if (reachable) {
+            boolean wasRejected = rejected;
+            rejected = e.code() == ErrorCode.PRECONDITION_FAILED;
+            if (reachable || (rejected && !wasRejected)) {
                 LOG.warn(
                         "no control plane accepts heartbeats; this node keeps serving: {}",
                         e.getMessage());
@@ -61,6 +66,11 @@ final class ControlPlaneLink implements AutoCloseable {
             reachable = false;
             return Optional.empty();
         }
+    }
+
+    /// Whether a control plane rejected the last heartbeat.
+    boolean isRejected() {
+        return rejected;
     }
 
     @Override

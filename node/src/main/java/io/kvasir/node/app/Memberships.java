@@ -4,12 +4,17 @@ import io.kvasir.model.cluster.Node;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.node.assignment.Desired;
+import io.kvasir.node.assignment.Origin;
 import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.MoveSteps.Step;
+import io.kvasir.node.replica.RecoverySeed;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.store.CorruptionException;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +51,29 @@ final class Memberships {
             }
             members.add(member.get());
         }
-        replicas.found(partition.id(), partition.epoch(), partition.range(), members, leads);
+        Optional<Desired> replacement =
+                assignments
+                        .desired()
+                        .map(all -> all.get(partition.id()))
+                        .filter(wanted -> wanted.origin().isPresent());
+        if (replacement.isPresent()) {
+            recover(replacement.get(), members);
+        } else {
+            replicas.found(partition.id(), partition.epoch(), partition.range(), members, leads);
+        }
+    }
+
+    private void recover(Desired wanted, List<Member> members) {
+        Optional<PartitionId> survivor =
+                wanted.origin()
+                        .filter(origin -> origin.parentEpoch().value() > 0)
+                        .map(Origin::parent);
+        try {
+            replicas.recover(
+                    new RecoverySeed(wanted.partition(), survivor, wanted.rules()), members);
+        } catch (IOException | CorruptionException e) {
+            work.warnOnce(wanted.partition().id(), "its recovery failed: " + e.getMessage());
+        }
     }
 
     private Optional<Member> member(ReplicaId replica) {

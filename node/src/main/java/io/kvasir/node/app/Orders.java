@@ -91,6 +91,9 @@ final class Orders {
         if (leaving) {
             return;
         }
+        assignments.retired().stream()
+                .filter(each -> replicas.get(each) != null)
+                .forEach(replicas::remove);
         work.forgetDone();
         rulesWork.forgetDone();
         handOvers.note(nowNanos);

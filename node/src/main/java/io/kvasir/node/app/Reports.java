@@ -49,12 +49,13 @@ final class Reports {
     }
 
     /// @param nowMs the cluster time, which timestamps changes
+    /// @param detailed whether to add the details for recovery to all reports
     static List<ReplicaReport> wire(
-            Replicas replicas, ReplicaId self, IndexFeeder indexes, long nowMs) {
+            Replicas replicas, ReplicaId self, IndexFeeder indexes, long nowMs, boolean detailed) {
         List<ReplicaReport> reports = new ArrayList<>();
         for (Replica replica : replicas.all()) {
             try {
-                reports.add(wire(replica, self, indexes, nowMs));
+                reports.add(wire(replica, self, indexes, nowMs, detailed));
             } catch (StoreClosedException e) {
                 LOG.debug("partition {} was removed during a report", replica.partition());
             }
@@ -70,7 +71,7 @@ final class Reports {
     }
 
     private static ReplicaReport wire(
-            Replica replica, ReplicaId self, IndexFeeder indexes, long nowMs) {
+            Replica replica, ReplicaId self, IndexFeeder indexes, long nowMs, boolean detailed) {
         PartitionState state = replica.state();
         ReplicaStatus status = replica.status();
         ReplicaReport.Builder report =
@@ -95,6 +96,9 @@ final class Reports {
                             Seal.newBuilder().setInto(into.value()).setIntoEpoch(epoch.value()));
             case Merging.Absorbing absorbing -> report.setCopiedBytes(absorbing.bytes());
             case null -> {}
+        }
+        if (detailed || RecoveryReports.isLeaderless(status)) {
+            report.setDetail(RecoveryReports.detail(state, status, replica.log().lastPosition()));
         }
         // A leader that has not committed in its term does not know the committed membership.
         if (status.role() == ReplicaStatus.Role.LEADER && status.leadership().ready()) {

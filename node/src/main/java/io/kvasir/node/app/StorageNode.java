@@ -540,17 +540,22 @@ public final class StorageNode implements AutoCloseable {
     /// @return whether a control plane responded
     private boolean reportTo(ControlPlaneLink link) {
         long askedNanos = System.nanoTime();
-        Optional<HeartbeatResponse> answer = link.report(report());
+        Optional<HeartbeatResponse> answer = link.report(report(link.isRejected()));
         answer.ifPresent(told -> assign(told, askedNanos));
         return answer.isPresent();
     }
 
-    private HeartbeatRequest.Builder report() {
+    private HeartbeatRequest.Builder report(boolean withInventory) {
         HeartbeatRequest.Builder report =
                 HeartbeatRequest.newBuilder()
                         .setNode(ClusterCodec.toWire(node()))
                         .addAllReplicas(
-                                Reports.wire(replicas, self, indexes, clusterClock.millis()))
+                                Reports.wire(
+                                        replicas,
+                                        self,
+                                        indexes,
+                                        clusterClock.millis(),
+                                        withInventory))
                         .addAllUses(capacity.report())
                         .addAllHotKeys(capacity.reportHotKeys())
                         .setDiskBytes(disk.totalBytes())
@@ -559,6 +564,9 @@ public final class StorageNode implements AutoCloseable {
                         .setReplicasRoom(replicas.room());
         CpuLoad.MACHINE.recent().ifPresent(report::setCpuLoad);
         membership.tell(report);
+        if (withInventory) {
+            report.setInventory(RecoveryReports.inventory(replicas, assignments));
+        }
         return report;
     }
 

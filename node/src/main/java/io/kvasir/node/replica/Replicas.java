@@ -15,6 +15,7 @@ import io.kvasir.node.proposer.ProposerMetrics;
 import io.kvasir.node.replica.MoveSteps.Step;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.NodeStore;
+import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
@@ -22,10 +23,12 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationServer;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +71,7 @@ public final class Replicas {
     private final ExpirySweeps expirySweeps;
     private final ChangeSweeps changeSweeps = new ChangeSweeps();
     private final StreamTrims streamTrims = new StreamTrims();
+    private final BulkSweeps bulkSweeps = new BulkSweeps();
     private final CountSweeps countSweeps;
     private final ConditionWaiters childAwaited = new ConditionWaiters();
     private volatile Consumer<Replica> indexChangeListener = _ -> {};
@@ -204,6 +208,22 @@ public final class Replicas {
         LOG.info("partition {}: replica created as an initial member", partition);
     }
 
+    /// Starts the only member of a partition that replaces one without a quorum. Idempotent.
+    public synchronized void recover(RecoverySeed seed, List<Member> members) throws IOException {
+        PartitionId partition = seed.partition().id();
+        if (isHere(partition) || server.wasRemoved(group(partition))) {
+            return;
+        }
+        PartitionStore store = seed.write(stores, this::get, clock.wallMillis().getAsLong());
+        PartitionStateMachine machine =
+                Objects.requireNonNull(PartitionStateMachine.open(store, copies, faults));
+        ReplicatedLog log = server.create(group(partition), members, machine);
+        run(machine, log);
+        log.campaign();
+        LOG.warn(
+                "partition {}: replica created to replace a partition without a quorum", partition);
+    }
+
     /// Starts an empty replica for its leader to add. Idempotent.
     ///
     /// @param range the key range, until a snapshot replaces it
@@ -311,6 +331,7 @@ public final class Replicas {
         tokenSweeps.forget(partition);
         changeSweeps.forget(partition);
         streamTrims.forget(partition);
+        bulkSweeps.forget(partition);
         server.remove(group(partition));
         moveSteps.reached(Step.UNLOGGED, partition);
         stores.drop(partition);
@@ -419,6 +440,7 @@ public final class Replicas {
         sweep(
                 replica -> replica.leadership().ready(),
                 replica -> streamTrims.sweep(replica, nowMs));
+        sweep(replica -> replica.leadership().ready(), replica -> bulkSweeps.sweep(replica, nowMs));
         sweep(replica -> true, changeSweeps::sweep);
     }
 

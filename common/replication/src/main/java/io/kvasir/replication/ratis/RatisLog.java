@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.FenceResult;
@@ -23,10 +24,12 @@ import io.kvasir.replication.ratis.read.ReadIndex;
 import io.kvasir.replication.ratis.read.ReadIndexQueries;
 import io.kvasir.replication.ratis.storage.ApplyBacklog;
 import io.kvasir.replication.ratis.storage.GroupFiles.Phase;
+import io.kvasir.replication.ratis.storage.LogTail;
 import io.kvasir.replication.ratis.storage.RecentEntries;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -232,6 +235,16 @@ final class RatisLog implements ReplicatedLog {
     @Override
     public ReplicaStatus status() {
         return view.status(running(), adapter.applied().index());
+    }
+
+    @Override
+    public LogPosition lastPosition() {
+        return LogTail.last(running(), adapter.applied());
+    }
+
+    @Override
+    public void readAfter(long index, BiConsumer<LogPosition, Bytes> reader) throws IOException {
+        LogTail.read(running(), index, reader);
     }
 
     /// @return null if the replica is not open yet, or has stopped

@@ -8,7 +8,9 @@ import io.grpc.Status;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.ClusterHeader;
 import io.kvasir.proto.LeaderTrailer;
+import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.retry.Backoff;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.retry.RetryRules.Repeat;
@@ -22,6 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,7 @@ public final class ControlPlane implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final RandomGenerator random;
     private String target;
+    private volatile LongSupplier cluster = () -> 0;
 
     /// @param addresses `host:port` of the control planes; empty if the core only has its map file
     public ControlPlane(
@@ -62,6 +66,12 @@ public final class ControlPlane implements AutoCloseable {
         this.timer = timer;
         this.random = random;
         this.target = addresses.isEmpty() ? "" : addresses.getFirst();
+    }
+
+    /// Names the cluster of a complete map in all calls, so that only its control plane serves
+    /// them.
+    public void restrictTo(MapCache cache) {
+        cluster = () -> cache.map().isComplete() ? cache.map().cluster() : 0;
     }
 
     /// A channel to each address, for streams that any control plane serves.
@@ -145,7 +155,11 @@ public final class ControlPlane implements AutoCloseable {
                             : deadline.minimum(
                                     Deadline.after(READ_ATTEMPT_MILLIS, TimeUnit.MILLISECONDS));
             var unused =
-                    UnaryCall.send(channel(at), method, request, until)
+                    UnaryCall.send(
+                                    ClusterHeader.attach(channel(at), cluster.getAsLong()),
+                                    method,
+                                    request,
+                                    until)
                             .thenAccept(result -> ended(at, result));
         }
 

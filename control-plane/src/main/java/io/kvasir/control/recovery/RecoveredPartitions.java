@@ -1,0 +1,261 @@
+package io.kvasir.control.recovery;
+
+import io.kvasir.control.state.Formation;
+import io.kvasir.control.state.MergeEntry;
+import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.control.state.SplitEntry;
+import io.kvasir.control.state.StateRecord;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.partition.Epoch;
+import io.kvasir.model.partition.Partition;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.Assignment;
+import io.kvasir.proto.internal.v1.HeartbeatRequest;
+import io.kvasir.proto.internal.v1.Seal;
+import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.RecoverClusterResponse;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The partition map, rebuilt from the replicas that nodes hold. Nodes keep executing their last
+/// assignments, so the splits and merges in those are recorded too, and end as they would have.
+final class RecoveredPartitions {
+    private static final String REASON = "begun before the control plane was recovered";
+
+    /// Exceeds the ids that only missing nodes can know.
+    private static final long ID_MARGIN = 1_000;
+
+    private final SortedMap<PartitionId, List<Survivor>> survivors;
+
+    /// Oldest first.
+    private final Map<PartitionId, List<Assignment>> assignments = new TreeMap<>();
+
+    private final NavigableMap<Bytes, PartitionEntry> byStart = new TreeMap<>();
+    private final RecoverClusterResponse.Builder findings;
+    private final Instant now;
+    private long lastId;
+
+    /// @param heartbeats ordered by the version of their assignments
+    /// @throws RequestFailedException if the reports straddle a split or merge
+    RecoveredPartitions(
+            MapUpdate map,
+            List<HeartbeatRequest> heartbeats,
+            RecoverClusterResponse.Builder findings,
+            Instant now) {
+        this.survivors = Survivor.byPartition(heartbeats);
+        this.findings = findings;
+        this.now = now;
+        map.getPartitionsList().forEach(each -> reserve(each.getId()));
+        for (HeartbeatRequest heartbeat : heartbeats) {
+            heartbeat.getReplicasList().forEach(each -> reserve(each.getPartition()));
+            for (Assignment each : heartbeat.getInventory().getAssignments().getAssignmentsList()) {
+                reserve(Math.max(each.getPartition().getId(), each.getSplit().getChild()));
+                assignments
+                        .computeIfAbsent(
+                                new PartitionId(each.getPartition().getId()),
+                                _ -> new ArrayList<>())
+                        .add(each);
+            }
+        }
+        survivors.values().stream()
+                .map(Survivor::mostApplied)
+                .sorted(byAuthority().reversed())
+                .forEach(this::place);
+        gaps().forEach(gap -> fill(gap, map));
+    }
+
+    Collection<PartitionEntry> entries() {
+        return byStart.values();
+    }
+
+    long lastId() {
+        return lastId;
+    }
+
+    private void reserve(long id) {
+        lastId = Math.max(lastId, id + ID_MARGIN);
+    }
+
+    /// Where ranges overlap, the loser was merged away or has not applied a split.
+    private Comparator<Survivor> byAuthority() {
+        return Comparator.comparing((Survivor each) -> !each.report().hasSeal())
+                .thenComparing(this::hasLeader)
+                .thenComparingLong(each -> each.detail().getVersion())
+                .thenComparing(Survivor::partition);
+    }
+
+    private boolean hasLeader(Survivor survivor) {
+        return survivors.getOrDefault(survivor.partition(), List.of()).stream()
+                .anyMatch(Survivor::leads);
+    }
+
+    private void place(Survivor best) {
+        KeyRange free = freeStart(best.range());
+        boolean isWhole = best.range().equals(free);
+        if (!isWhole && hasLeader(best) && !best.report().hasSeal()) {
+            throw changing(best.partition() + " overlaps another partition");
+        }
+        if (free == null) {
+            return;
+        }
+        if (!hasLeader(best)) {
+            findings.addRisks(
+                    best.partition()
+                            + " has no leader; start the nodes of "
+                            + best.members()
+                            + ", or run `kvasir partition recover` afterwards");
+        }
+        List<Assignment> known = assignments.getOrDefault(best.partition(), List.of());
+        List<ReplicaId> replicas =
+                known.isEmpty()
+                        ? best.members()
+                        : ClusterCodec.fromWire(known.getLast().getPartition()).replicas();
+        add(best.partition(), isWhole ? best.epoch() : best.epoch().next(), free, replicas);
+    }
+
+    /// The part of a range before the first key that is taken; null if there is none.
+    private @Nullable KeyRange freeStart(KeyRange range) {
+        var before = byStart.floorEntry(range.start());
+        if (before != null && before.getValue().range().contains(range.start())) {
+            return null;
+        }
+        Bytes next = byStart.higherKey(range.start());
+        return next != null && range.contains(next) ? new KeyRange(range.start(), next) : range;
+    }
+
+    private void add(PartitionId id, Epoch epoch, KeyRange range, List<ReplicaId> replicas) {
+        Stream<ReplicaId> leaders =
+                survivors.getOrDefault(id, List.of()).stream()
+                        .filter(Survivor::leads)
+                        .map(Survivor::replica)
+                        .filter(replicas::contains);
+        Optional<NodeId> preferred =
+                Stream.concat(leaders, replicas.stream()).findFirst().map(ReplicaId::node);
+        byStart.put(
+                range.start(),
+                new PartitionEntry(
+                        id,
+                        epoch,
+                        range,
+                        replicas,
+                        Formation.CHANGED,
+                        preferred,
+                        Optional.empty(),
+                        now));
+    }
+
+    private List<KeyRange> gaps() {
+        return Stream.concat(
+                        Stream.of(Bytes.EMPTY),
+                        entries().stream().flatMap(each -> Stream.ofNullable(each.range().end())))
+                .filter(start -> !byStart.containsKey(start))
+                .map(start -> new KeyRange(start, byStart.higherKey(start)))
+                .toList();
+    }
+
+    /// Keeps the map's partitions where they fit, so that they serve again if their nodes return.
+    private void fill(KeyRange gap, MapUpdate map) {
+        if (survivors.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(each -> each.detail().getSplitting())) {
+            throw changing("a split is creating its new partition");
+        }
+        findings.addRisks(
+                "no running node holds the keys "
+                        + gap
+                        + "; start the missing nodes, or give these keys up with `kvasir partition recover` afterwards");
+        for (var wire : map.getPartitionsList()) {
+            Partition old = ClusterCodec.fromWire(wire);
+            KeyRange part = old.range().intersection(gap);
+            if (part != null) {
+                boolean fits = part.equals(old.range()) && !survivors.containsKey(old.id());
+                add(fits ? old.id() : new PartitionId(++lastId), old.epoch(), part, old.replicas());
+            }
+        }
+        if (!byStart.containsKey(gap.start())) {
+            throw new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "no running node holds the keys "
+                            + gap
+                            + "; start the missing nodes, or pass a map");
+        }
+    }
+
+    private static RequestFailedException changing(String reason) {
+        return new RequestFailedException(
+                ErrorCode.UNAVAILABLE, reason + "; retry once the nodes have reported again");
+    }
+
+    List<StateRecord> records() {
+        List<StateRecord> records = new ArrayList<>();
+        for (PartitionEntry entry : entries()) {
+            records.add(new StateRecord.PartitionPut(entry));
+            split(entry).map(StateRecord.SplitPut::new).ifPresent(records::add);
+            merge(entry).map(StateRecord.MergePut::new).ifPresent(records::add);
+        }
+        return records;
+    }
+
+    private Optional<SplitEntry> split(PartitionEntry entry) {
+        return assignments.getOrDefault(entry.id(), List.of()).stream()
+                .map(Assignment::getSplit)
+                .filter(order -> order.getEpoch() == entry.epoch().value())
+                .findFirst()
+                .map(order ->
+                        new SplitEntry(
+                                entry.id(),
+                                new PartitionId(order.getChild()),
+                                entry.epoch(),
+                                Optional.of(ItemCodec.fromWire(order.getAt()))
+                                        .filter(at -> !at.isEmpty()),
+                                order.getByLoad(),
+                                now,
+                                REASON));
+    }
+
+    /// An unfinished merge is abandoned. It may still commit first; the left leader reports which.
+    private Optional<MergeEntry> merge(PartitionEntry left) {
+        return Optional.ofNullable(left.range().end())
+                .map(byStart::get)
+                .filter(right -> isMerging(left, right))
+                .map(right ->
+                        new MergeEntry(
+                                left.id(),
+                                right.id(),
+                                left.epoch(),
+                                right.epoch(),
+                                0,
+                                now,
+                                REASON,
+                                true));
+    }
+
+    private boolean isMerging(PartitionEntry left, PartitionEntry right) {
+        long epoch = left.epoch().value();
+        Seal seal = Seal.newBuilder().setInto(left.id().value()).setIntoEpoch(epoch).build();
+        return assignments.getOrDefault(left.id(), List.of()).stream()
+                        .anyMatch(each -> each.getMerge().getEpoch() == epoch)
+                || survivors.getOrDefault(left.id(), List.of()).stream()
+                        .anyMatch(each ->
+                                each.detail().getMerging() && each.epoch().equals(left.epoch()))
+                || survivors.getOrDefault(right.id(), List.of()).stream()
+                        .anyMatch(each -> each.report().getSeal().equals(seal));
+    }
+}

@@ -1,0 +1,165 @@
+package io.kvasir.control.recovery;
+
+import io.kvasir.control.state.StateRecord;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.proto.internal.v1.Assignment;
+import io.kvasir.proto.internal.v1.HeartbeatRequest;
+import io.kvasir.proto.internal.v1.ReplicaReport;
+import io.kvasir.proto.internal.v1.TableRules;
+import io.kvasir.proto.internal.v1.TableRulesOrder;
+import io.kvasir.proto.v1.CreateTableRequest;
+import io.kvasir.proto.v1.Index;
+import io.kvasir.proto.v1.IndexScope;
+import io.kvasir.proto.v1.RecoverClusterRequest;
+import io.kvasir.proto.v1.RecoverClusterResponse;
+import io.kvasir.proto.v1.Table;
+import io.kvasir.proto.v1.TableState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/// The tables of a map, checked against the keyspaces that nodes hold. A keyspace without a table
+/// is reported, and neither dropped nor reused.
+final class RecoveredTables {
+    /// Exceeds the keyspaces of newer tables that are still empty, and so unknown to nodes.
+    private static final int KEYSPACE_MARGIN = 1 << 16;
+
+    private final Map<Integer, TableRules> rules = new TreeMap<>();
+    private final Map<Integer, Long> items = new TreeMap<>();
+    private final Set<Integer> dropped = new TreeSet<>();
+    private final Set<Integer> owned = new TreeSet<>();
+    private final List<StateRecord> records = new ArrayList<>();
+
+    RecoveredTables(
+            RecoverClusterRequest request,
+            List<HeartbeatRequest> heartbeats,
+            RecoverClusterResponse.Builder findings,
+            Instant now) {
+        heartbeats.forEach(this::read);
+        rules.values().forEach(each -> ownIndexes(each.getIndexesList()));
+        Map<String, Table> tables = new TreeMap<>();
+        for (Table table : request.getMap().getTablesList()) {
+            tables.put(table.getName(), table);
+            owned.add(table.getKeyspace());
+            ownIndexes(table.getIndexesList());
+        }
+        new TreeMap<>(request.getAdoptedMap())
+                .forEach((keyspace, wanted) -> adopt(keyspace, wanted, tables, now));
+        for (Table table : tables.values()) {
+            int keyspace = table.getKeyspace();
+            records.add(
+                    new StateRecord.TablePut(
+                            RecoveredTable.of(
+                                    table,
+                                    rules(keyspace),
+                                    dropped.contains(keyspace),
+                                    now,
+                                    findings)));
+        }
+        items.keySet().stream()
+                .filter(this::isUnknown)
+                .map(this::describe)
+                .forEach(findings::addRisks);
+    }
+
+    List<StateRecord> records() {
+        return records;
+    }
+
+    int lastKeyspace() {
+        return KEYSPACE_MARGIN
+                + Stream.of(owned, dropped, items.keySet())
+                        .flatMap(Set::stream)
+                        .mapToInt(Integer::reverse)
+                        .max()
+                        .orElse(0);
+    }
+
+    private void read(HeartbeatRequest heartbeat) {
+        heartbeat.getInventory().getRulesList().forEach(this::addRules);
+        for (Assignment assignment :
+                heartbeat.getInventory().getAssignments().getAssignmentsList()) {
+            assignment.getRulesList().forEach(this::addRules);
+            dropped.addAll(assignment.getDropKeyspacesList());
+        }
+        for (ReplicaReport replica : heartbeat.getReplicasList()) {
+            dropped.addAll(replica.getDroppedKeyspacesList());
+            replica.getCounts()
+                    .getTablesList()
+                    .forEach(
+                            count -> items.merge(count.getKeyspace(), count.getItems(), Long::sum));
+        }
+    }
+
+    private void addRules(TableRulesOrder order) {
+        items.putIfAbsent(order.getKeyspace(), 0L);
+        rules.merge(
+                order.getKeyspace(),
+                order.getRules(),
+                (a, b) -> a.getVersion() >= b.getVersion() ? a : b);
+    }
+
+    private TableRules rules(int keyspace) {
+        return rules.getOrDefault(keyspace, TableRules.getDefaultInstance());
+    }
+
+    private void ownIndexes(List<Index> indexes) {
+        indexes.stream()
+                .filter(index -> index.getScope() == IndexScope.GLOBAL)
+                .forEach(index -> owned.add(index.getKeyspace()));
+    }
+
+    private boolean isUnknown(int keyspace) {
+        return items.containsKey(keyspace)
+                && !owned.contains(keyspace)
+                && !dropped.contains(keyspace);
+    }
+
+    private String describe(int keyspace) {
+        List<String> key = rules(keyspace).getKeyAttributesList();
+        return "keyspace %s (%d items%s) belongs to no table of the map; use a newer map, or --adopt it"
+                .formatted(
+                        new KeyspaceId(keyspace),
+                        items.get(keyspace),
+                        key.isEmpty() ? "" : ", key " + key);
+    }
+
+    private void adopt(
+            int keyspace, CreateTableRequest wanted, Map<String, Table> tables, Instant now) {
+        String subject = "keyspace " + new KeyspaceId(keyspace) + " cannot be adopted: ";
+        if (!isUnknown(keyspace)) {
+            throw new InvalidArgumentException(subject + "it has a table, or no node holds it");
+        }
+        List<String> key = rules(keyspace).getKeyAttributesList();
+        List<String> given =
+                Stream.of(
+                                wanted.getKeySchema().getPartitionKey().getName(),
+                                wanted.getKeySchema().getSortKey().getName())
+                        .filter(name -> !name.isEmpty())
+                        .toList();
+        if (!key.isEmpty() && !key.equals(given)) {
+            throw new InvalidArgumentException(subject + "its key is " + key + ", not " + given);
+        }
+        Table table =
+                Table.newBuilder()
+                        .setName(wanted.getTable())
+                        .setId(new UUID(now.toEpochMilli(), keyspace).toString())
+                        .setKeyspace(keyspace)
+                        .setKeySchema(wanted.getKeySchema())
+                        .setState(TableState.ACTIVE)
+                        .setCreatedAtMs(now.toEpochMilli())
+                        .build();
+        Table replaced = tables.put(table.getName(), table);
+        if (replaced != null && !dropped.contains(replaced.getKeyspace())) {
+            throw new InvalidArgumentException(subject + "table " + table.getName() + " exists");
+        }
+        owned.add(keyspace);
+    }
+}

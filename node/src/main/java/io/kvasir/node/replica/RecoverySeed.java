@@ -1,0 +1,108 @@
+package io.kvasir.node.replica;
+
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.partition.Partition;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.partition.KnownTables;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.SplitManifest;
+import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.Transition;
+import io.kvasir.node.partition.bulk.LogTrims;
+import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.maintenance.Maintenance;
+import io.kvasir.node.partition.split.Splits;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.NodeStore;
+import io.kvasir.node.store.PartitionStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The first state of a partition that replaces one without a quorum. It is seeded like the child
+/// of a split.
+///
+/// @param survivor the partition whose local replica is copied; empty to start without items
+/// @param rules the rules of the tables in the range, which the survivor may not have received
+public record RecoverySeed(
+        Partition partition,
+        Optional<PartitionId> survivor,
+        SequencedMap<KeyspaceId, TableRules> rules) {
+
+    /// Durably creates the partition's store. The survivor stays unchanged.
+    PartitionStore write(
+            NodeStore stores, Function<PartitionId, @Nullable Replica> replicas, long nowMs)
+            throws IOException {
+        stores.drop(partition.id());
+        PartitionStore store =
+                survivor.isPresent() ? copy(stores, replicas.apply(survivor.get())) : empty(stores);
+        PartitionState old = state(store);
+        KeyRange range = partition.range();
+        long version = Math.max(old.hybridTime(), HybridTime.ofMillis(nowMs));
+        store.write(
+                Splits.seed(
+                        old,
+                        new SplitManifest(
+                                partition.id(),
+                                range,
+                                List.of(),
+                                old.applied(),
+                                Splits.locksWithin(store, range),
+                                version,
+                                List.of(),
+                                new TreeMap<>(),
+                                SplitManifest.Phase.SEED)));
+        if (!old.range().equals(range)) {
+            store.write(List.of(new Mutation.Delete(KnownTables.countedKey(range.start()))));
+        }
+        PartitionState seeded = state(store);
+        rules.forEach(
+                (table, assigned) -> store.write(Maintenance.setRules(seeded, table, assigned)));
+        // Archives and other regions may have changes that are lost here. A gap makes them rescan.
+        store.write(LogTrims.restart(state(store), version));
+        store.flush().join();
+        return store;
+    }
+
+    /// Applies the whole log: a follower learns late, and after a restart not at all, which entries
+    /// were acknowledged.
+    private PartitionStore copy(NodeStore stores, @Nullable Replica source) throws IOException {
+        if (source == null) {
+            throw new IOException("the surviving replica is not running");
+        }
+        PartitionStore store = stores.copy(source.partition(), partition.id());
+        PartitionState[] state = {state(store)};
+        source.log()
+                .readAfter(
+                        state[0].applied().index(),
+                        (position, entry) -> {
+                            Transition next =
+                                    Transition.apply(
+                                            state[0],
+                                            position,
+                                            entry,
+                                            range -> Splits.locksWithin(store, range));
+                            store.write(next.mutations());
+                            state[0] = next.state();
+                        });
+        return store;
+    }
+
+    private PartitionStore empty(NodeStore stores) {
+        PartitionStore store = stores.create(partition.id());
+        PartitionState first =
+                PartitionState.founded(partition.id(), partition.epoch(), partition.range());
+        store.write(List.of(first.descriptorMutation(), first.appliedMutation()));
+        return store;
+    }
+
+    private static PartitionState state(PartitionStore store) {
+        return Objects.requireNonNull(PartitionStateMachine.load(store));
+    }
+}
