@@ -10,6 +10,7 @@ import io.kvasir.control.app.ControlPlaneConfig.Peer;
 import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
+import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.GlobalKey;
@@ -142,7 +143,9 @@ final class ElasticCluster implements AutoCloseable {
                             Enforcement.OFF,
                             TlsConfig.OFF,
                             Optional.empty(),
-                            Optional.empty()));
+                            Optional.empty(),
+                            ZonePolicy.NONE,
+                            false));
         }
         for (String name : NODES) {
             nodeConfigs.put(

@@ -157,7 +157,8 @@ public final class ControlPlane implements AutoCloseable {
                         stateMachine::state,
                         config.nodeDeadAfter(),
                         System::nanoTime,
-                        InstantSource.system()),
+                        InstantSource.system(),
+                        config.zones()),
                 addresses,
                 new LeaderGate(log, addresses));
     }

@@ -4,6 +4,7 @@ import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.PlacementLimits;
+import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.settings.Settings;
@@ -30,6 +31,7 @@ import java.util.Optional;
 /// @param enforceCapacity the throughput limits to enforce for tables without an overriding tag
 /// @param users the users file; if present, the console requires a login
 /// @param auditFile receives the console's denials; empty for standard error
+/// @param consoleData whether the console may access items although there are no users
 public record ControlPlaneConfig(
         String id,
         String host,
@@ -48,7 +50,9 @@ public record ControlPlaneConfig(
         Enforcement enforceCapacity,
         TlsConfig tls,
         Optional<Path> users,
-        Optional<Path> auditFile) {
+        Optional<Path> auditFile,
+        ZonePolicy zones,
+        boolean consoleData) {
     static final int MEMBERS_MAX = 7;
     private static final int ACTIONS_PER_ROUND_MAX = 64;
     private static final int UNITS_MAX = 1_000_000_000;
@@ -79,6 +83,13 @@ public record ControlPlaneConfig(
         if (peers.size() > MEMBERS_MAX) {
             throw new InvalidArgumentException(
                     "peers: " + peers.size() + " given; the limit is " + MEMBERS_MAX);
+        }
+        if (zones.isStretched() && replicationFactor != ZonePolicy.REGIONS) {
+            throw new InvalidArgumentException(
+                    "replication-factor is "
+                            + replicationFactor
+                            + "; with regions it must be "
+                            + ZonePolicy.REGIONS);
         }
         String self = id;
         if (!peers.isEmpty() && peers.stream().noneMatch(peer -> peer.id().equals(self))) {
@@ -112,7 +123,9 @@ public record ControlPlaneConfig(
                 Enforcement.OFF,
                 TlsConfig.OFF,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                ZonePolicy.NONE,
+                false);
     }
 
     /// Reads the component's settings. The caller must reject unknown ones.
@@ -140,7 +153,10 @@ public record ControlPlaneConfig(
                         "setting enforce-capacity", settings.text("enforce-capacity", "off")),
                 TlsConfig.forMember(settings),
                 settings.optionalPath("users"),
-                settings.optionalPath("audit-file"));
+                settings.optionalPath("audit-file"),
+                new ZonePolicy(
+                        settings.list("regions", List.of()), settings.text("leader-zone", "")),
+                settings.flag("console-data", false));
     }
 
     private static ElasticLimits elastic(Settings settings) {

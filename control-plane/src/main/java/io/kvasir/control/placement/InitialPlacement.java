@@ -4,6 +4,7 @@ import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Command.NewPartition;
 import io.kvasir.model.Bytes;
@@ -40,6 +41,15 @@ final class InitialPlacement {
     static void plan(
             Overview overview, PlacementLimits limits, RandomGenerator random, Plan.Draft draft) {
         List<Node> nodes = new ArrayList<>(overview.snapshot().aliveNodes());
+        ZonePolicy zones = overview.snapshot().zones();
+        nodes.removeIf(node -> !zones.admits(node));
+        if (!nodes.stream().map(Node::zone).toList().containsAll(zones.regions())) {
+            draft.reject(
+                    "cluster",
+                    "first partitions",
+                    "each of the regions " + zones.regions() + " needs a live node");
+            return;
+        }
         if (nodes.size() < limits.initialNodes()) {
             draft.reject(
                     "cluster",

@@ -4,6 +4,7 @@ import io.kvasir.control.placement.balance.Holdings;
 import io.kvasir.control.placement.balance.LeaderBalance;
 import io.kvasir.control.placement.balance.LeaderLoadBalance;
 import io.kvasir.control.placement.balance.LeaderRelocation;
+import io.kvasir.control.placement.balance.LeaderZone;
 import io.kvasir.control.placement.balance.ReplicaBalance;
 import io.kvasir.control.placement.balance.ReplicaLoadBalance;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
@@ -38,6 +39,7 @@ public final class Planner {
         Targets targets = new Targets(overview, draft);
         ReplicaRepair.plan(overview, limits, targets, draft);
         NodeEvacuation.plan(overview, limits.elastic(), moves, targets, draft);
+        LeaderZone.plan(overview, draft);
         // One stage per plan: each must see the state that the previous one leaves.
         if (!draft.hasActions()) {
             ZoneSpread.plan(overview, moves, targets, draft);

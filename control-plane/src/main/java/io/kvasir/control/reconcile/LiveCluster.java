@@ -3,6 +3,7 @@ package io.kvasir.control.reconcile;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.replication.Leadership;
@@ -21,6 +22,7 @@ public final class LiveCluster {
     private final Duration silenceMax;
     private final LongSupplier nanoClock;
     private final InstantSource wallClock;
+    private final ZonePolicy zones;
     private final AtomicReference<Observed> observed;
     private volatile boolean leading;
 
@@ -28,7 +30,9 @@ public final class LiveCluster {
             Supplier<ClusterState> state,
             Duration silenceMax,
             LongSupplier nanoClock,
-            InstantSource wallClock) {
+            InstantSource wallClock,
+            ZonePolicy zones) {
+        this.zones = zones;
         this.state = state;
         this.silenceMax = silenceMax;
         this.nanoClock = nanoClock;
@@ -71,6 +75,7 @@ public final class LiveCluster {
                 observed.get(),
                 nanoClock.getAsLong(),
                 silenceMax,
-                wallClock.instant());
+                wallClock.instant(),
+                zones);
     }
 }

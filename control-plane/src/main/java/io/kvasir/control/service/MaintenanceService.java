@@ -3,11 +3,14 @@ package io.kvasir.control.service;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.reconcile.LiveCluster;
+import io.kvasir.proto.v1.DescribeZonesRequest;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
 import io.kvasir.proto.v1.RecoverPartitionsRequest;
 import io.kvasir.proto.v1.RecoverPartitionsResponse;
+import io.kvasir.proto.v1.SetLeaderZoneRequest;
+import io.kvasir.proto.v1.Zones;
 import java.util.concurrent.Callable;
 
 /// The kvasir.v1.Maintenance service.
@@ -35,6 +38,24 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public void recoverPartitions(
             RecoverPartitionsRequest request, StreamObserver<RecoverPartitionsResponse> reply) {
         asLeader(reply, () -> recovery.recoverPartitions(request));
+    }
+
+    @Override
+    public void describeZones(DescribeZonesRequest request, StreamObserver<Zones> reply) {
+        asLeader(reply, () -> ZoneCalls.describe(cluster.snapshot()));
+    }
+
+    @Override
+    public void setLeaderZone(SetLeaderZoneRequest request, StreamObserver<Zones> reply) {
+        asLeader(
+                reply,
+                () -> {
+                    Calls.run(
+                            commands,
+                            gate,
+                            ZoneCalls.setLeaderZone(cluster.snapshot(), request.getZone()));
+                    return ZoneCalls.describe(cluster.snapshot());
+                });
     }
 
     /// A deposed leader receives no heartbeats, and would take all nodes for dead.

@@ -166,7 +166,9 @@ public final class OperatorCalls {
                             + entry.replicas()
                             + ": the source must be one of these nodes and the target must not");
         }
-        requireTarget(Overview.of(snapshot, entry), entry, to);
+        Overview overview = Overview.of(snapshot, entry);
+        ZoneCalls.requireRegion(overview, entry, from, to);
+        requireTarget(overview, entry, to);
         List<ReplicaId> replicas = new ArrayList<>();
         for (ReplicaId replica : entry.replicas()) {
             replicas.add(
@@ -225,6 +227,12 @@ public final class OperatorCalls {
         PartitionId partition = new PartitionId(request.getPartition());
         NodeId to = new NodeId(request.getToNode());
         Overview overview = Overview.of(cluster.snapshot());
+        if (overview.snapshot().state().node(to).isPresent()
+                && overview.health(to) == NodeHealth.DEAD) {
+            throw new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED, "node " + to + " sends no heartbeats");
+        }
+        ZoneCalls.requireLeaderZone(overview, to);
         boolean takenBack = LeaderBalance.isTakenBack(overview, partition, to);
         Calls.run(commands, gate, new Command.PreferLeader(partition, to));
         List<PartitionId> ordered = transfersWith(partition);

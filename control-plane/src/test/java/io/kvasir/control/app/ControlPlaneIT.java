@@ -8,6 +8,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
 import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.placement.plan.ElasticLimits;
+import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -427,7 +428,9 @@ class ControlPlaneIT {
                             Enforcement.OFF,
                             TlsConfig.OFF,
                             Optional.empty(),
-                            Optional.empty()));
+                            Optional.empty(),
+                            ZonePolicy.NONE,
+                            false));
         }
         return configs;
     }
@@ -457,7 +460,9 @@ class ControlPlaneIT {
                 Enforcement.OFF,
                 TlsConfig.OFF,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                ZonePolicy.NONE,
+                false);
     }
 
     private FakeNode node(List<String> control, String id, String storage) {

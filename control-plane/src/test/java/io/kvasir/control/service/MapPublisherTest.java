@@ -3,6 +3,7 @@ package io.kvasir.control.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.EntryStamp;
@@ -68,7 +69,8 @@ class MapPublisherTest {
                                 () -> state,
                                 Duration.ofSeconds(5),
                                 () -> nowNanos,
-                                () -> Instant.EPOCH),
+                                () -> Instant.EPOCH,
+                                ZonePolicy.NONE),
                         new LeaderGate(log, new MemberAddresses()),
                         meters);
     }

@@ -7,6 +7,7 @@ import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.RulesReport;
+import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterMark;
 import io.kvasir.control.state.ClusterState;
@@ -100,7 +101,12 @@ class TableSizesTest {
                                                 Optional.empty(),
                                                 Instant.EPOCH))));
         LiveCluster cluster =
-                new LiveCluster(() -> state, Duration.ofMinutes(1), nanos, InstantSource.system());
+                new LiveCluster(
+                        () -> state,
+                        Duration.ofMinutes(1),
+                        nanos,
+                        InstantSource.system(),
+                        ZonePolicy.NONE);
         cluster.onLeadership(new Leadership(1, Optional.empty(), true));
         return cluster;
     }

@@ -20,9 +20,7 @@ final class ControlPlaneLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneLink.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
-    /// A heartbeat that completes within this time is an accurate enough sample of the local clock.
-    private static final Duration PROMPT = Duration.ofMillis(250);
-
+    private final RoundTrips roundTrips = new RoundTrips();
     private final ControlPlaneCalls calls;
     private final InstantSource wallClock;
     private boolean reachable = true;
@@ -46,7 +44,7 @@ final class ControlPlaneLink implements AutoCloseable {
         try {
             HeartbeatResponse response =
                     calls.repeat(ControlPlaneGrpc.getHeartbeatMethod(), request, CALL_TIMEOUT);
-            if (System.nanoTime() - askedNanos <= PROMPT.toNanos()) {
+            if (roundTrips.record(System.nanoTime() - askedNanos)) {
                 promptNowMs = request.getNowMs();
             }
             if (!reachable) {

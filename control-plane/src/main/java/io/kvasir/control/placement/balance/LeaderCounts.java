@@ -8,13 +8,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The number of preferred leaders on each placeable node, and the acceptable range.
+/// The number of preferred leaders on each node that should lead, and the acceptable range.
 final class LeaderCounts {
     private final Map<NodeId, Integer> byNode = new HashMap<>();
     private final LeaderShare share;
 
     LeaderCounts(Overview overview) {
-        for (Node node : overview.placeableNodes()) {
+        for (Node node : overview.leaderNodes()) {
             byNode.put(node.id(), 0);
         }
         for (PartitionView seen : overview.partitions()) {

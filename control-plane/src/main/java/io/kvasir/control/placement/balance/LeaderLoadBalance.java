@@ -64,7 +64,7 @@ public final class LeaderLoadBalance {
     }
 
     private void weigh() {
-        for (Node node : overview.placeableNodes()) {
+        for (Node node : overview.leaderNodes()) {
             leading.put(node.id(), new Leading(node.id()));
         }
         for (PartitionView seen : overview.partitions()) {

@@ -88,6 +88,7 @@ public final class LeaderRelocation {
     private List<NodeUsage> fewestLeaders(NodeUsage from, long weight) {
         int fewEnough = counts.of(from.node.id()) - 2;
         return holdings.all().stream()
+                .filter(to -> counts.isCounted(to.node.id()))
                 .filter(to -> counts.of(to.node.id()) <= fewEnough)
                 .filter(to -> to.bytes + weight <= holdings.mostBytes())
                 .filter(to -> to.room > 0 && moves.mayReceive(to.node.id()))

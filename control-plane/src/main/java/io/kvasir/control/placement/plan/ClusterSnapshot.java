@@ -26,7 +26,28 @@ import java.util.OptionalLong;
 
 /// The cluster at one moment: desired state, observed state and the leader's clocks.
 public record ClusterSnapshot(
-        ClusterState state, Observed observed, long nowNanos, Duration silenceMax, Instant now) {
+        ClusterState state,
+        Observed observed,
+        long nowNanos,
+        Duration silenceMax,
+        Instant now,
+        ZonePolicy zones) {
+
+    /// A cluster without zone settings.
+    public ClusterSnapshot(
+            ClusterState state,
+            Observed observed,
+            long nowNanos,
+            Duration silenceMax,
+            Instant now) {
+        this(state, observed, nowNanos, silenceMax, now, ZonePolicy.NONE);
+    }
+
+    /// The preferred zone of leaders; empty for none.
+    public String leaderZone() {
+        return state.leaderZone().orElse(zones.leaderZone());
+    }
+
     public NodeHealth health(NodeId node) {
         return observed.health(node, nowNanos, silenceMax);
     }
@@ -40,7 +61,10 @@ public record ClusterSnapshot(
 
     /// The live nodes that are not draining.
     public List<Node> placeableNodes() {
-        return aliveNodes().stream().filter(node -> !state.draining().contains(node.id())).toList();
+        return aliveNodes().stream()
+                .filter(zones::admits)
+                .filter(node -> !state.draining().contains(node.id()))
+                .toList();
     }
 
     /// Whether the group has the desired members and all are caught up.

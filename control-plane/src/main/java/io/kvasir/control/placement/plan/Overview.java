@@ -87,7 +87,9 @@ public final class Overview {
             if (health == NodeHealth.ALIVE && report != null) {
                 noteStopped(report);
             }
-            if (health == NodeHealth.ALIVE && !snapshot.state().draining().contains(node.id())) {
+            if (health == NodeHealth.ALIVE
+                    && snapshot.zones().admits(node)
+                    && !snapshot.state().draining().contains(node.id())) {
                 mayHold.add(node);
             }
         }
@@ -203,6 +205,13 @@ public final class Overview {
     /// The nodes that can receive replicas, ordered by id.
     public List<Node> placeableNodes() {
         return placeable;
+    }
+
+    /// The nodes that should lead: those of the leader zone, or all placeable ones if it has none.
+    public List<Node> leaderNodes() {
+        String zone = snapshot.leaderZone();
+        List<Node> preferred = placeable.stream().filter(node -> node.zone().equals(zone)).toList();
+        return zone.isEmpty() || preferred.isEmpty() ? placeable : preferred;
     }
 
     public NodeHealth health(NodeId node) {

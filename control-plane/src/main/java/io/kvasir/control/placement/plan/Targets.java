@@ -21,6 +21,7 @@ public final class Targets {
             Comparator.comparingInt(Place::replicas).thenComparing(place -> place.node().id());
 
     private final Plan.Draft draft;
+    private final boolean stretched;
     private final TreeMap<String, NavigableSet<Place>> byZone = new TreeMap<>();
 
     /// The nodes that accept no more replicas for now.
@@ -31,6 +32,7 @@ public final class Targets {
 
     public Targets(Overview overview, Plan.Draft draft) {
         this.draft = draft;
+        this.stretched = overview.snapshot().zones().isStretched();
         for (Node node : overview.placeableNodes()) {
             int replicas = overview.snapshot().state().replicasOn(node.id());
             add(node, replicas, overview.room(node.id()));
@@ -49,7 +51,8 @@ public final class Targets {
 
     /// Picks the node with the fewest replicas, in a preferred zone if one has a candidate, and
     /// counts the new replica against it. Returns empty while all preferred candidates are busy,
-    /// because falling back to another zone would misplace the replica permanently.
+    /// because falling back to another zone would misplace the replica permanently. A stretched
+    /// cluster never falls back: one region would hold a quorum.
     ///
     /// @param isOpen whether a node accepts more replicas; one that does not is not tested again
     /// @param mayHold whether a node may hold this replica
@@ -57,7 +60,7 @@ public final class Targets {
             Predicate<String> isZoneWanted, Predicate<NodeId> isOpen, Predicate<Node> mayHold) {
         return takeOf(emptiest(isZoneWanted, isOpen, mayHold))
                 .or(() ->
-                        isAnyBusy(isZoneWanted, mayHold)
+                        stretched || isAnyBusy(isZoneWanted, mayHold)
                                 ? Optional.empty()
                                 : takeOf(emptiest(_ -> true, isOpen, mayHold)));
     }
