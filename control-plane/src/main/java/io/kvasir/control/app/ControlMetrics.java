@@ -8,7 +8,9 @@ import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
+import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.micrometer.core.instrument.Gauge;
@@ -47,6 +49,9 @@ final class ControlMetrics {
                     .register(meters);
         }
         plan(meters, reconciler);
+        Gauge.builder("kvasir.cluster.health", cluster, each -> health(each, reconciler))
+                .description("0 healthy, 1 degraded, 2 unavailable; NaN on followers")
+                .register(meters);
         Gauge.builder("kvasir.raft.commit.index", log, each -> each.status().commitIndex())
                 .register(meters);
         Gauge.builder("kvasir.raft.applied.index", log, each -> each.status().appliedIndex())
@@ -127,5 +132,12 @@ final class ControlMetrics {
             count += snapshot.health(node) == health ? 1 : 0;
         }
         return count;
+    }
+
+    private static double health(LiveCluster cluster, Reconciler reconciler) {
+        return cluster.isLeading()
+                ? ClusterHealth.of(cluster.snapshot(), reconciler.limits()).getVerdictValue()
+                        - HealthReport.Verdict.HEALTHY_VALUE
+                : Double.NaN;
     }
 }

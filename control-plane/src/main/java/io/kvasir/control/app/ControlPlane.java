@@ -15,18 +15,19 @@ import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.ClusterGuard;
 import io.kvasir.control.service.ClusterService;
 import io.kvasir.control.service.HeartbeatService;
-import io.kvasir.control.service.LastHeartbeats;
 import io.kvasir.control.service.LeaderGate;
 import io.kvasir.control.service.MaintenanceService;
 import io.kvasir.control.service.MapPublisher;
 import io.kvasir.control.service.MemberAddresses;
 import io.kvasir.control.service.OperatorCalls;
+import io.kvasir.control.service.Servers;
 import io.kvasir.control.service.TableSizes;
 import io.kvasir.control.service.TableWaits;
 import io.kvasir.control.service.TablesService;
 import io.kvasir.control.service.TlsReports;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.ReplicatedLog;
@@ -35,6 +36,7 @@ import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
 import io.kvasir.replication.ratis.transport.PeerTls;
+import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.http.Metrics;
@@ -80,7 +82,7 @@ public final class ControlPlane implements AutoCloseable {
             PrometheusMeterRegistry meters,
             ServerTls tls,
             TlsReports tlsReports,
-            LastHeartbeats heartbeats,
+            Servers servers,
             PeerClient client,
             ControlStateMachine stateMachine,
             RatisReplicationServer replication,
@@ -93,6 +95,13 @@ public final class ControlPlane implements AutoCloseable {
         this.closing = closing;
         this.rpc = rpc;
         this.admin = admin;
+        String raft =
+                parts.peers().stream()
+                        .filter(peer -> peer.id().equals(id()))
+                        .findFirst()
+                        .orElseThrow()
+                        .raftAddress();
+        parts.servers().own().listensOn(raft.replaceFirst(":\\d+$", ""), rpc.port(), admin.port());
     }
 
     /// Starts the server. The ports are open on return; the Raft group forms once all members run,
@@ -141,6 +150,14 @@ public final class ControlPlane implements AutoCloseable {
         DeferredLog log = new DeferredLog();
         MemberAddresses addresses = new MemberAddresses();
         peers.forEach(peer -> addresses.put(peer.id(), peer.grpcAddress()));
+        LiveCluster cluster =
+                new LiveCluster(
+                        stateMachine::state,
+                        config.nodeDeadAfter(),
+                        System::nanoTime,
+                        InstantSource.system(),
+                        config.zones());
+        InspectionService own = new InspectionService("control-plane", config.id(), meters);
         return new Parts(
                 config,
                 self,
@@ -149,16 +166,11 @@ public final class ControlPlane implements AutoCloseable {
                 meters,
                 tls,
                 new TlsReports(config.id(), tls::status),
-                new LastHeartbeats(),
+                new Servers(cluster, addresses, own, tls.credentials()),
                 client,
                 stateMachine,
                 replication,
-                new LiveCluster(
-                        stateMachine::state,
-                        config.nodeDeadAfter(),
-                        System::nanoTime,
-                        InstantSource.system(),
-                        config.zones()),
+                cluster,
                 addresses,
                 new LeaderGate(log, addresses));
     }
@@ -218,7 +230,8 @@ public final class ControlPlane implements AutoCloseable {
                         parts.stateMachine(),
                         console,
                         () -> parts.replication().isStored(GroupId.CONTROL_PLANE),
-                        parts.tls()::status);
+                        parts.tls()::status,
+                        parts.servers().own()::server);
         RpcServer rpc =
                 closing.add(
                         RpcServer.start(
@@ -340,9 +353,15 @@ public final class ControlPlane implements AutoCloseable {
                         shares,
                         hotKeys,
                         parts.tlsReports(),
-                        parts.heartbeats(),
+                        parts.servers().heartbeats(),
                         parts.meters()),
-                new MaintenanceService(parts.cluster(), parts.gate(), commands, parts.heartbeats()),
+                new MaintenanceService(
+                        parts.cluster(),
+                        parts.gate(),
+                        commands,
+                        parts.servers(),
+                        reconciler.limits()),
+                parts.servers().own(),
                 peersService);
     }
 
@@ -368,7 +387,12 @@ public final class ControlPlane implements AutoCloseable {
                         parts.log(),
                         parts.client(),
                         parts.cluster(),
-                        parts.tlsReports()));
+                        (peer, answer) -> {
+                            parts.tlsReports()
+                                    .recordControlPlane(peer, answer.map(IdentifyResponse::getTls));
+                            parts.servers()
+                                    .recordPeer(peer, answer.map(IdentifyResponse::getServer));
+                        }));
     }
 
     private static void enter(Bootstrap formation, Parts parts) {

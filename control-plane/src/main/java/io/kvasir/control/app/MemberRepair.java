@@ -2,7 +2,6 @@ package io.kvasir.control.app;
 
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
 import io.kvasir.control.reconcile.LiveCluster;
-import io.kvasir.control.service.TlsReports;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +38,7 @@ final class MemberRepair implements AutoCloseable {
     private final ReplicatedLog log;
     private final PeerClient client;
     private final LiveCluster cluster;
-    private final TlsReports tls;
+    private final BiConsumer<String, Optional<IdentifyResponse>> listener;
     private final Set<String> refused = new HashSet<>();
     private final Thread thread = Thread.ofVirtual().name("control-members").unstarted(this::run);
 
@@ -48,13 +48,13 @@ final class MemberRepair implements AutoCloseable {
             ReplicatedLog log,
             PeerClient client,
             LiveCluster cluster,
-            TlsReports tls) {
+            BiConsumer<String, Optional<IdentifyResponse>> listener) {
         this.self = self;
         this.peers = peers;
         this.log = log;
         this.client = client;
         this.cluster = cluster;
-        this.tls = tls;
+        this.listener = listener;
     }
 
     static MemberRepair start(
@@ -63,8 +63,8 @@ final class MemberRepair implements AutoCloseable {
             ReplicatedLog log,
             PeerClient client,
             LiveCluster cluster,
-            TlsReports tls) {
-        MemberRepair repair = new MemberRepair(self, peers, log, client, cluster, tls);
+            BiConsumer<String, Optional<IdentifyResponse>> listener) {
+        MemberRepair repair = new MemberRepair(self, peers, log, client, cluster, listener);
         repair.thread.start();
         return repair;
     }
@@ -93,7 +93,7 @@ final class MemberRepair implements AutoCloseable {
                 continue;
             }
             Optional<IdentifyResponse> answer = client.identify(peer);
-            tls.recordControlPlane(peer.id(), answer.map(IdentifyResponse::getTls));
+            listener.accept(peer.id(), answer);
             levels.put(peer.id(), answer.map(known -> Level.ofWire(known.getLevel())));
             if (answer.isEmpty() || isIncompatible(peer, answer.get())) {
                 continue;

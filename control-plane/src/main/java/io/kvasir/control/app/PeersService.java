@@ -17,6 +17,7 @@ import io.kvasir.proto.internal.v1.PullStateChunk;
 import io.kvasir.proto.internal.v1.PullStateRequest;
 import io.kvasir.proto.internal.v1.ShowConsoleRequest;
 import io.kvasir.proto.internal.v1.ShowConsoleResponse;
+import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.proto.v1.TlsStatus;
 import io.kvasir.replication.Member;
 import java.util.List;
@@ -34,6 +35,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
     private final Console console;
     private final BooleanSupplier stored;
     private final Supplier<TlsStatus> tls;
+    private final Supplier<ServerInfo> server;
     private volatile List<Member> initialMembers = List.of();
 
     /// @param stored whether this member has a stored group; its log knows the members only once
@@ -44,7 +46,9 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
             ControlStateMachine stateMachine,
             Console console,
             BooleanSupplier stored,
-            Supplier<TlsStatus> tls) {
+            Supplier<TlsStatus> tls,
+            Supplier<ServerInfo> server) {
+        this.server = server;
         this.self = self;
         this.log = log;
         this.stateMachine = stateMachine;
@@ -76,6 +80,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
                         .setStorageId(self.storage().value())
                         .setRunning(log.isSet())
                         .setTls(tls.get())
+                        .setServer(server.get())
                         .setLevel(Level.OF_BUILD.value())
                         .setCluster(stateMachine.state().id().map(ClusterId::value).orElse(0L));
         for (Member member : known.isEmpty() ? initialMembers : known) {

@@ -99,7 +99,13 @@ public final class Operations {
         if (!entry.isForming() && !isSame(group.get().members(), entry.replicas())) {
             found.add(membership(entry, group.get()));
         }
-        Optional<NodeId> preferred = entry.preferredLeader();
+        // The preference outlasts an outage, but no transfer runs during one.
+        Optional<NodeId> preferred =
+                entry.preferredLeader()
+                        .filter(node -> snapshot.health(node) == NodeHealth.ALIVE)
+                        .filter(node ->
+                                group.get().caughtUp().stream()
+                                        .anyMatch(each -> each.node().equals(node)));
         if (preferred.isPresent() && !preferred.get().equals(group.get().leader())) {
             found.add(
                     new Operation(
@@ -175,6 +181,7 @@ public final class Operations {
         long held =
                 snapshot.observed()
                         .report(node)
+                        .filter(_ -> snapshot.health(node) == NodeHealth.ALIVE)
                         .map(report -> (long) report.replicas().size())
                         .orElse(0L);
         if (left > 0 || held > 0) {

@@ -223,6 +223,13 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
                 }
             }
         }
+        if (!wire.getAlive()) {
+            wire.clearLeaders()
+                    .clearCpuLoad()
+                    .clearReadUnits()
+                    .clearWriteUnits()
+                    .clearReplicasRoom();
+        }
         return wire.build();
     }
 
@@ -236,7 +243,8 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
         for (ReplicaId replica : entry.replicas()) {
             Optional<ReplicaReport> report =
                     snapshot.observed().replica(replica.node(), entry.id());
-            report.ifPresent(seen -> wire.addReplicas(replicaStatus(replica, seen)));
+            report.filter(_ -> snapshot.health(replica.node()) == NodeHealth.ALIVE)
+                    .ifPresent(seen -> wire.addReplicas(replicaStatus(replica, seen)));
             if (group.filter(known -> known.isFollowedBy(replica)).isEmpty()) {
                 wire.addLagging(replica.toString());
             }

@@ -1,7 +1,9 @@
 package io.kvasir.control.service;
 
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
+import io.kvasir.proto.v1.ServerInfo;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -30,5 +32,10 @@ public final class LastHeartbeats {
                         snapshot.nowNanos() - each.atNanos() <= snapshot.silenceMax().toNanos())
                 .map(Received::request)
                 .toList();
+    }
+
+    synchronized ServerInfo server(NodeId node) {
+        Received last = byNode.get(node.value());
+        return last == null ? ServerInfo.getDefaultInstance() : last.request().getServer();
     }
 }

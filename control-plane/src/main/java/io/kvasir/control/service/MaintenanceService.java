@@ -2,8 +2,14 @@ package io.kvasir.control.service;
 
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.log.CommandLog;
+import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.reconcile.LiveCluster;
+import io.kvasir.control.verdict.ClusterHealth;
+import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.DescribeZonesRequest;
+import io.kvasir.proto.v1.Diagnostics;
+import io.kvasir.proto.v1.GetDiagnosticsRequest;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
@@ -19,13 +25,37 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final LeaderGate gate;
     private final CommandLog commands;
     private final RecoveryCalls recovery;
+    private final Servers servers;
+    private final PlacementLimits limits;
 
     public MaintenanceService(
-            LiveCluster cluster, LeaderGate gate, CommandLog commands, LastHeartbeats heartbeats) {
+            LiveCluster cluster,
+            LeaderGate gate,
+            CommandLog commands,
+            Servers servers,
+            PlacementLimits limits) {
+        this.servers = servers;
+        this.limits = limits;
         this.cluster = cluster;
         this.gate = gate;
         this.commands = commands;
-        this.recovery = new RecoveryCalls(cluster, gate, commands, heartbeats);
+        this.recovery = new RecoveryCalls(cluster, gate, commands, servers.heartbeats());
+    }
+
+    @Override
+    public void checkHealth(CheckHealthRequest request, StreamObserver<HealthReport> reply) {
+        asLeader(
+                reply,
+                () ->
+                        ClusterHealth.of(cluster.snapshot(), limits).toBuilder()
+                                .addAllServers(servers.list())
+                                .build());
+    }
+
+    /// Needs no leader, because an outage is when diagnostics are wanted.
+    @Override
+    public void getDiagnostics(GetDiagnosticsRequest request, StreamObserver<Diagnostics> reply) {
+        Calls.answer(reply, () -> servers.inspect(request));
     }
 
     @Override

@@ -27,7 +27,6 @@ import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.internal.v1.IndexLag;
 import io.kvasir.proto.internal.v1.LocalIndexSize;
-import io.kvasir.proto.internal.v1.ReplicaRole;
 import io.kvasir.proto.internal.v1.TableCount;
 import io.kvasir.proto.internal.v1.TableCounts;
 import io.kvasir.replication.ReplicaStatus;
@@ -69,7 +68,7 @@ final class NodeReports {
         return new ReplicaReport(
                 new PartitionId(wire.getPartition()),
                 new Epoch(wire.getEpoch()),
-                fromWire(wire.getRole()),
+                role(wire),
                 wire.getTerm(),
                 wire.getAppliedIndex(),
                 wire.getCommitIndex(),
@@ -127,10 +126,12 @@ final class NodeReports {
         return sizes;
     }
 
-    private static ReplicaStatus.Role fromWire(ReplicaRole role) {
-        return switch (role) {
+    /// A follower that has lost its leader counts as a candidate, also between its attempts.
+    private static ReplicaStatus.Role role(io.kvasir.proto.internal.v1.ReplicaReport wire) {
+        return switch (wire.getRole()) {
             case LEADER -> ReplicaStatus.Role.LEADER;
-            case FOLLOWER -> ReplicaStatus.Role.FOLLOWER;
+            case FOLLOWER ->
+                    wire.hasDetail() ? ReplicaStatus.Role.CANDIDATE : ReplicaStatus.Role.FOLLOWER;
             case CANDIDATE -> ReplicaStatus.Role.CANDIDATE;
             case LEARNER -> ReplicaStatus.Role.LEARNER;
             case STOPPED, REPLICA_ROLE_UNSPECIFIED, UNRECOGNIZED -> ReplicaStatus.Role.STOPPED;

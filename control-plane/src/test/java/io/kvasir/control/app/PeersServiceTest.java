@@ -11,6 +11,7 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.internal.v1.IdentifyRequest;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.proto.v1.TlsStatus;
 import io.kvasir.replication.Member;
 import java.nio.file.Path;
@@ -64,7 +65,8 @@ class PeersServiceTest {
                 ControlStateMachine.open(folder, client),
                 null,
                 () -> stored,
-                TlsStatus::getDefaultInstance);
+                TlsStatus::getDefaultInstance,
+                ServerInfo::getDefaultInstance);
     }
 
     private void identify(PeersService service) {

@@ -37,6 +37,7 @@ import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
 import io.kvasir.replication.ratis.transport.PeerTls;
+import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.http.Metrics;
@@ -101,6 +102,7 @@ public final class StorageNode implements AutoCloseable {
     private final Closing parts = new Closing();
     private final PrometheusMeterRegistry registry;
     private final ServerTls tls;
+    private final InspectionService inspection;
     private final ReplicaId self;
     private final DiskSpace disk;
     private final Replicas replicas;
@@ -225,6 +227,7 @@ public final class StorageNode implements AutoCloseable {
             self = new ReplicaId(config.id(), folder.storageId());
             registry = Metrics.registry("node", config.id().value());
             tls = parts.add(ServerTls.start(config.tls(), Role.MEMBER, config.bind(), registry));
+            inspection = new InspectionService("node", config.id().value(), registry);
             disk = new DiskSpace(config.data());
             disk.bind(registry);
             NodeStore store = store(folder, hooks);
@@ -409,7 +412,7 @@ public final class StorageNode implements AutoCloseable {
                 network,
                 config.bind(),
                 port(folder, STORAGE_PORT, config.storagePort()),
-                List.of(storage, transfers),
+                List.of(storage, transfers, inspection),
                 List.of(),
                 StorageService.NEVER_BLOCKING,
                 Duration.ZERO,
@@ -470,6 +473,7 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private void startHeartbeats() {
+        inspection.listensOn(config.host(), rpc.port(), admin.port());
         ScheduledExecutorService beats = loop("heartbeat-");
         heartbeats = beats;
         every(beats, config.timing().heartbeat(), this::heartbeat);
@@ -561,6 +565,7 @@ public final class StorageNode implements AutoCloseable {
                         .setDiskBytes(disk.totalBytes())
                         .setDiskFreeBytes(disk.freeBytes())
                         .setTls(tls.status())
+                        .setServer(inspection.server())
                         .setReplicasRoom(replicas.room());
         CpuLoad.MACHINE.recent().ifPresent(report::setCpuLoad);
         membership.tell(report);

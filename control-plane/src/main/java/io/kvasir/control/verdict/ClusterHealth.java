@@ -1,0 +1,226 @@
+package io.kvasir.control.verdict;
+
+import io.kvasir.control.health.GroupReport;
+import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.placement.plan.PlacementLimits;
+import io.kvasir.control.placement.plan.ZonePolicy;
+import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.model.cluster.Node;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.HealthReports;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
+import io.kvasir.replication.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// The health verdict that the command, the console and the metric share.
+public final class ClusterHealth {
+    /// A disk is nearly full below both limits.
+    private static final double DISK_FREE_SHARE_MIN = 0.05;
+
+    private static final long DISK_FREE_BYTES_MIN = 5L << 30;
+
+    /// Bounds the search for affected tables.
+    private static final int PARTITIONS_SEARCHED_MAX = 100;
+
+    private final ClusterSnapshot snapshot;
+    private final PlacementLimits limits;
+    private final List<HealthProblem> problems = new ArrayList<>();
+
+    private ClusterHealth(ClusterSnapshot snapshot, PlacementLimits limits) {
+        this.snapshot = snapshot;
+        this.limits = limits;
+    }
+
+    /// @param snapshot that of the control plane's leader
+    public static HealthReport of(ClusterSnapshot snapshot, PlacementLimits limits) {
+        ClusterHealth health = new ClusterHealth(snapshot, limits);
+        health.checkServers();
+        if (snapshot.state().isRecoverable()) {
+            health.problems.add(
+                    HealthReports.unavailable(
+                            "no-partitions",
+                            "the control plane has no partitions",
+                            "start "
+                                    + limits.initialNodes()
+                                    + " nodes for a new cluster, or run `kvasir cluster recover` if the control plane has lost its state"));
+        } else {
+            health.checkPartitions();
+        }
+        health.checkRegions();
+        return HealthReports.of(health.problems);
+    }
+
+    private void checkServers() {
+        add(
+                "node-down",
+                "node",
+                nodes(node ->
+                        snapshot.health(node.id()) == NodeHealth.DEAD && !isDrained(node.id())),
+                "down",
+                "start the node; if it is gone for good, run `kvasir node drain` and `kvasir node remove`");
+        add(
+                "control-plane-down",
+                "control plane",
+                snapshot.observed().controlPlanes().entrySet().stream()
+                        .filter(each -> each.getValue().isEmpty())
+                        .map(Map.Entry::getKey)
+                        .toList(),
+                "down",
+                "start it, with an empty data directory if its disk is lost");
+        add(
+                "disk-full",
+                "node",
+                nodes(this::isNearlyFull),
+                "with less than 5% of the disk free",
+                "enlarge the disk, or add nodes");
+        add(
+                "starting",
+                "node",
+                nodes(node ->
+                        snapshot.health(node.id()) == NodeHealth.UNKNOWN && !isDrained(node.id())),
+                "not yet seen by the control plane's new leader",
+                "check again in a few seconds");
+    }
+
+    private boolean isDrained(NodeId node) {
+        return snapshot.state().draining().contains(node) && snapshot.state().replicasOn(node) == 0;
+    }
+
+    private boolean isNearlyFull(Node node) {
+        return snapshot.health(node.id()) == NodeHealth.ALIVE
+                && snapshot.observed()
+                        .report(node.id())
+                        .map(NodeReport::capacity)
+                        .filter(disk ->
+                                disk.diskFreeShare() < DISK_FREE_SHARE_MIN
+                                        && disk.diskFreeBytes() < DISK_FREE_BYTES_MIN)
+                        .isPresent();
+    }
+
+    private void checkPartitions() {
+        List<PartitionEntry> leaderless = new ArrayList<>();
+        List<PartitionId> unreported = new ArrayList<>();
+        List<PartitionId> underReplicated = new ArrayList<>();
+        for (PartitionEntry entry : snapshot.state().partitions().values()) {
+            Optional<GroupReport> group =
+                    snapshot.group(entry.id()).filter(each -> !each.members().isEmpty());
+            if (group.isPresent()) {
+                long sound =
+                        group.get().caughtUp().stream()
+                                .filter(each -> !snapshot.isDamaged(entry.id(), each))
+                                .count();
+                if (sound < limits.replicationFactor()) {
+                    underReplicated.add(entry.id());
+                }
+            } else if (entry.replicas().stream().anyMatch(each -> mayHaveLeader(entry, each))) {
+                unreported.add(entry.id());
+            } else {
+                leaderless.add(entry);
+            }
+        }
+        if (!leaderless.isEmpty()) {
+            problems.add(
+                    HealthReports.noLeader(
+                            leaderless.stream().map(PartitionEntry::id).toList(),
+                            leaderless.stream()
+                                    .limit(PARTITIONS_SEARCHED_MAX)
+                                    .flatMap(each ->
+                                            snapshot.state().tablesIn(each.range()).stream())
+                                    .distinct()
+                                    .toList()));
+        }
+        add(
+                "leader-unreported",
+                "partition",
+                unreported,
+                "with a leader that has not reported",
+                "check again in a few seconds, then check the nodes' connections to the control plane");
+        add(
+                "under-replicated",
+                "partition",
+                underReplicated,
+                "under-replicated, with fewer than "
+                        + limits.replicationFactor()
+                        + " caught-up replicas",
+                snapshot.placeableNodes().size() < limits.replicationFactor()
+                        ? "start or add a node, and stop no other"
+                        : "stop no other node until the repair ends; `kvasir operations` shows its progress");
+    }
+
+    /// A leader that is cut off from the control plane still serves clients.
+    private boolean mayHaveLeader(PartitionEntry entry, ReplicaId replica) {
+        return switch (snapshot.health(replica.node())) {
+            case UNKNOWN -> true;
+            case DEAD -> false;
+            case ALIVE ->
+                    snapshot.observed()
+                            .replica(replica.node(), entry.id())
+                            .filter(report -> report.role() == ReplicaStatus.Role.FOLLOWER)
+                            .isPresent();
+        };
+    }
+
+    private void checkRegions() {
+        ZonePolicy zones = snapshot.zones();
+        if (!zones.isStretched()) {
+            return;
+        }
+        add(
+                "region-down",
+                "region",
+                zones.regions().stream()
+                        .filter(region ->
+                                nodes(node ->
+                                                node.zone().equals(region)
+                                                        && snapshot.health(node.id())
+                                                                != NodeHealth.DEAD)
+                                        .isEmpty())
+                        .toList(),
+                "without a running node",
+                "start nodes with that zone; other regions do not take over its replicas");
+        add(
+                "outside-regions",
+                "node",
+                nodes(node -> !zones.admits(node) && !isDrained(node.id())),
+                "in none of the regions " + zones.regions(),
+                "correct the node's setting zone, or drain it");
+        add(
+                "shared-region",
+                "partition",
+                snapshot.state().partitions().values().stream()
+                        .filter(this::sharesRegion)
+                        .map(PartitionEntry::id)
+                        .toList(),
+                "with two replicas in one region",
+                "give every region enough nodes; the replicas then move by themselves");
+    }
+
+    private boolean sharesRegion(PartitionEntry entry) {
+        return entry.replicas().stream()
+                        .map(each -> snapshot.state().node(each.node()).map(Node::zone))
+                        .distinct()
+                        .count()
+                < entry.replicas().size();
+    }
+
+    private List<NodeId> nodes(Predicate<Node> condition) {
+        return snapshot.state().nodes().values().stream().filter(condition).map(Node::id).toList();
+    }
+
+    private void add(String code, String noun, List<?> subjects, String finding, String nextStep) {
+        if (!subjects.isEmpty()) {
+            problems.add(
+                    HealthReports.degraded(
+                            code, HealthReports.named(noun, subjects) + " " + finding, nextStep));
+        }
+    }
+}
