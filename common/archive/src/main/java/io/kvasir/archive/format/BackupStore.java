@@ -31,11 +31,20 @@ public final class BackupStore {
     private static final int CHECKSUM_BYTES = 32;
     private static final int CONTENT_BYTES_MAX = 256 << 20;
     private static final int ZSTD_LEVEL = 1;
+    private static final int OBJECT_BYTES = 4 << 20;
 
     private final ObjectStore store;
     private final ArchiveKeys keys;
+    private final int objectBytes;
 
     public BackupStore(ObjectStore store, ArchiveKeys keys) {
+        this(store, keys, OBJECT_BYTES);
+    }
+
+    /// @param objectBytes the approximate uncompressed size of data objects, which also bounds the
+    ///   memory of readers
+    public BackupStore(ObjectStore store, ArchiveKeys keys, int objectBytes) {
+        this.objectBytes = objectBytes;
         this.store = store;
         this.keys = keys;
     }
@@ -44,6 +53,10 @@ public final class BackupStore {
     public static BackupStore of(Archive archive) {
         return new BackupStore(
                 archive.store(), archive.keyFile().map(ArchiveKeys::read).orElse(ArchiveKeys.NONE));
+    }
+
+    int objectBytes() {
+        return objectBytes;
     }
 
     /// Returns the stored size in bytes.

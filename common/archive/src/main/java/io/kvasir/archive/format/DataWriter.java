@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 /// A writer of data objects. Their names are random, so two workers never overwrite each other's.
 /// Long lists of references move into objects of their own, which bounds manifests and job states.
 public final class DataWriter {
-    private static final int OBJECT_BYTES = 4 << 20;
+
     private static final int FILES_MAX = 256;
 
     /// The approximate heap size of a record beyond its content.
@@ -45,7 +45,7 @@ public final class DataWriter {
 
     /// Whether the caller should flush.
     public boolean isFull() {
-        return bufferedBytes >= OBJECT_BYTES;
+        return bufferedBytes >= archive.objectBytes();
     }
 
     /// Stores the buffered records, and returns the references to all records so far.

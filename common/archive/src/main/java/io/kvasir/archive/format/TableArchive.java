@@ -207,7 +207,7 @@ public final class TableArchive {
             Span.parse(manifest.getBase())
                     .filter(base ->
                             !timeline.bases().contains(base)
-                                    && (base.from() > oldestBase || segment.to() == timeline.end()))
+                                    && (base.from() > oldestBase || timeline.bases().isEmpty()))
                     .ifPresent(base -> lost.add(name(base)));
         }
         return List.copyOf(lost);

@@ -19,7 +19,7 @@ final class TableReader {
     /// For old images: the first change of a key is its state before the changes.
     static final Comparator<ArchiveRecord> FIRST = LAST.reversed();
 
-    private static final long SORT_BYTES = 16 << 20;
+    private static final long SORTED_OBJECTS = 4;
 
     private final BackupStore archive;
     private final KeySelection keys;
@@ -40,7 +40,7 @@ final class TableReader {
                 Iterators.filter(
                         all, change -> change.getVersion() > after && change.getVersion() <= until),
                 preference,
-                SORT_BYTES);
+                SORTED_OBJECTS * archive.objectBytes());
     }
 
     /// Returns the items that exist when the changes replace the scanned items, whose version is 0.

@@ -10,6 +10,7 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
+import io.kvasir.proto.internal.v1.RestorePoint;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.CreateBackupRequest;
 import io.kvasir.proto.v1.CreateBackupResponse;
@@ -117,6 +118,10 @@ public final class Backups implements AutoCloseable {
 
     public RestorePoints points() {
         return points;
+    }
+
+    public RestorePoint resolve(RestoreSource source, Caller caller) {
+        return read(caller, () -> points.resolve(source));
     }
 
     public CreateBackupResponse createBackup(CreateBackupRequest request, Caller caller) {

@@ -1,0 +1,319 @@
+package io.kvasir.archive.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.proto.internal.v1.ArchiveFile;
+import io.kvasir.proto.internal.v1.ArchiveRecord;
+import io.kvasir.proto.internal.v1.BackupManifest;
+import io.kvasir.proto.internal.v1.RecoveryManifest;
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.Table;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ArchiveFormatTest {
+    private static final String BACKUP = "01700000000000-0123abcd";
+    private static final String KEY = "0123456789abcdef".repeat(4);
+    private static final Table TABLE = Table.newBuilder().setName("Orders").setId("id-1").build();
+
+    @TempDir Path directory;
+
+    private final MemoryObjectStore objects = new MemoryObjectStore();
+    private final BackupStore plain = new BackupStore(objects, ArchiveKeys.NONE);
+    private final TableArchive table = new TableArchive(plain, TABLE.getId());
+    private final RandomGenerator random = new Random(1);
+
+    /// The golden files hold one object per line, in base64. They never change.
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "encrypted"})
+    void readsGoldenFiles(String kind) throws IOException {
+
+        try (InputStream in = getClass().getResourceAsStream("format-1-" + kind + ".txt")) {
+            for (String line :
+                    new String(in.readAllBytes(), StandardCharsets.US_ASCII).lines().toList()) {
+                String[] parts = line.split(" ", 2);
+                objects.put(parts[0], Base64.getDecoder().decode(parts[1]));
+            }
+        }
+
+        assertHoldsSample(new BackupStore(objects, keys(KEY)));
+    }
+
+    @Test
+    void decryptsOnlyWithItsKeyAlsoAfterRotation() throws IOException {
+        String newer = "f".repeat(64);
+        writeSample(new BackupStore(objects, keys(KEY)));
+
+        assertHoldsSample(new BackupStore(objects, keys(newer + "\r\n" + KEY + "\n")));
+        assertThat(problems(plain))
+                .isNotEmpty()
+                .allMatch(problem -> problem.contains("no key file"));
+        assertThat(problems(new BackupStore(objects, keys(newer))))
+                .isNotEmpty()
+                .allMatch(problem -> problem.contains("not in the key file"));
+        assertThatThrownBy(() -> keys("hunter2"))
+                .hasMessageContaining("64 hexadecimal digits")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void namesEachCorruptTruncatedOrSwappedObject() throws IOException {
+        writeSample(plain);
+        byte[] other = objects.get(objects.list("tables/").getFirst().key(), Integer.MAX_VALUE);
+        for (String name : names("(backup|recovery|maps).*")) {
+            byte[] intact = objects.get(name, Integer.MAX_VALUE);
+            byte[] flipped = intact.clone();
+            flipped[random.nextInt(flipped.length)] ^= 1;
+            for (byte[] bad :
+                    List.of(
+                            flipped,
+                            Arrays.copyOf(intact, intact.length - 1),
+                            new byte[0],
+                            other)) {
+                objects.put(name, bad);
+                assertThat(problems(plain)).singleElement().asString().contains(name, "corrupt");
+            }
+            objects.put(name, intact);
+        }
+    }
+
+    @Test
+    void namesEachMissingObject() throws IOException {
+        writeSample(plain);
+        for (String name : names(".*(data/|base-|log-0+a-).*")) {
+            byte[] intact = objects.get(name, Integer.MAX_VALUE);
+            objects.delete(name);
+            assertThat(problems(plain)).containsExactly("archive object " + name + " is missing");
+            assertThatThrownBy(() -> assertHoldsSample(plain))
+                    .isInstanceOf(CorruptArchiveException.class)
+                    .hasMessageContaining(name);
+            objects.put(name, intact);
+        }
+    }
+
+    @Test
+    void staleWorkerCannotReviveDeletedBackup() {
+        writeSample(plain);
+        BackupCatalog catalog = new BackupCatalog(plain);
+        catalog.delete(BACKUP, 1);
+        assertThat(objects.list("backup-data/")).isEmpty();
+
+        writeSample(plain);
+        assertThat(catalog.ids()).isEmpty();
+        assertThat(catalog.describe(BACKUP)).isEmpty();
+
+        catalog.delete("01700000000001-00000000", Duration.ofDays(8).toMillis());
+        assertThat(objects.list("")).noneMatch(entry -> entry.key().contains(BACKUP));
+    }
+
+    @Test
+    void garbageCollectionKeepsPinnedVersionsUntilThePinExpires() {
+        writeSample(plain);
+        commit(
+                table,
+                new Span(Span.Kind.BASE, 25, 26),
+                RecoveryManifest.newBuilder(),
+                record("a", 0, "3"),
+                record("c", 0, "1"));
+        table.pin(15, 1000);
+
+        assertThat(table.collectGarbage(28, 999)).isFalse();
+        assertHoldsSample(plain);
+
+        assertThat(table.collectGarbage(28, 1001)).isFalse();
+        assertThat(table.timeline().windows()).containsExactly(new Timeline.Window(26, 30));
+        assertThat(read(table.items(28, KeySelection.ALL))).containsExactly("a=3", "c=1");
+        assertThat(problems(plain)).isEmpty();
+
+        assertThat(table.collectGarbage(31, 1001)).isTrue();
+        assertThat(objects.list("recovery/")).isEmpty();
+    }
+
+    @Test
+    void reportsGapAndRestoresNothingInIt() {
+        writeSample(plain);
+        commit(table, new Span(Span.Kind.BASE, 40, 42), RecoveryManifest.newBuilder());
+        commit(table, new Span(Span.Kind.LOG, 40, 50), RecoveryManifest.newBuilder());
+
+        assertThat(table.timeline().windows())
+                .containsExactly(new Timeline.Window(12, 30), new Timeline.Window(42, 50));
+        assertThat(ArchiveVerifier.verify(plain, Optional.empty(), _ -> {}).gaps())
+                .singleElement()
+                .asString()
+                .contains("Orders");
+        assertThatThrownBy(() -> table.items(41, KeySelection.ALL))
+                .isInstanceOf(CorruptArchiveException.class);
+    }
+
+    @Test
+    void sortsLogThatExceedsMemoryAndOneFileList() {
+        TableArchive small =
+                new TableArchive(new BackupStore(objects, ArchiveKeys.NONE, 200), TABLE.getId());
+        DataWriter writer = small.writer(1000, List.of(), random);
+        TreeMap<String, String> expected = new TreeMap<>();
+        for (int version = 2; version < 700; version++) {
+            String key = random.nextInt(100, 300) + "-long-key";
+            writer.add(record(key, version, "v" + version));
+            writer.flush();
+            if (version <= 600) {
+                expected.put(key, key + "=v" + version);
+            }
+        }
+        commit(small, new Span(Span.Kind.BASE, 1, 1), RecoveryManifest.newBuilder());
+        small.commit(
+                new Span(Span.Kind.LOG, 1, 1000),
+                RecoveryManifest.newBuilder().addAllFiles(writer.flush()).build());
+
+        assertThat(writer.flush()).hasSizeLessThan(256);
+        assertThat(read(small.items(600, KeySelection.ALL)))
+                .containsExactlyElementsOf(expected.values());
+        assertThat(
+                        read(
+                                small.items(
+                                        600,
+                                        KeySelection.startingAfter(
+                                                ByteString.copyFromUtf8("200-long-key")))))
+                .containsExactlyElementsOf(expected.tailMap("200-long-key", false).values());
+    }
+
+    private void writeSample(BackupStore store) {
+        BackupCatalog catalog = new BackupCatalog(store);
+        catalog.commit(
+                BackupManifest.newBuilder()
+                        .setBackup(Backup.newBuilder().setId(BACKUP).setTable(TABLE))
+                        .setVersion(10)
+                        .addAllBase(
+                                write(
+                                        catalog.writer(BACKUP, List.of(), random),
+                                        record("a", 0, "3"),
+                                        record("c", 0, "1")))
+                        .addAllUndo(
+                                write(
+                                        catalog.writer(BACKUP, List.of(), random),
+                                        record("a", 12, "2"),
+                                        record("a", 11, "1"),
+                                        record("b", 13, "1"),
+                                        record("c", 14, "")))
+                        .build());
+        TableArchive archive = new TableArchive(store, TABLE.getId());
+        archive.register(TABLE.getName());
+        Span base = new Span(Span.Kind.BASE, 10, 12);
+        Span first = new Span(Span.Kind.LOG, 10, 20);
+        commit(
+                archive,
+                base,
+                RecoveryManifest.newBuilder(),
+                record("a", 0, "1"),
+                record("b", 0, "1"));
+        commit(
+                archive,
+                first,
+                RecoveryManifest.newBuilder(),
+                record("a", 11, "2"),
+                record("b", 16, ""));
+        commit(
+                archive,
+                new Span(Span.Kind.LOG, 20, 30),
+                RecoveryManifest.newBuilder().setPrevious(first.name()).setBase(base.name()),
+                record("c", 21, "1"),
+                record("a", 22, "3"));
+        MapCopies.write(
+                store,
+                MapUpdate.newBuilder().setCluster(-7).setVersion(3).addTables(TABLE).build());
+    }
+
+    private static void assertHoldsSample(BackupStore store) {
+        assertThat(read(new BackupCatalog(store).items(BACKUP, KeySelection.ALL)))
+                .containsExactly("a=1", "b=1");
+        TableArchive archive = TableArchive.all(store, "Orders").getFirst();
+        assertThat(read(archive.items(15, KeySelection.ALL))).containsExactly("a=2", "b=1");
+        assertThat(read(archive.items(16, KeySelection.ALL))).containsExactly("a=2");
+        assertThat(read(archive.items(30, KeySelection.ALL))).containsExactly("a=3", "c=1");
+        assertThat(archive.definition(30)).isEqualTo(TABLE);
+        List<String> changes = new ArrayList<>();
+        try (Cursor<ItemChange> cursor = archive.changes(15, 30, KeySelection.ALL)) {
+            cursor.forEachRemaining(change ->
+                    changes.add(
+                            change.oldItem().orElse(ByteString.EMPTY).toStringUtf8()
+                                    + ">"
+                                    + change.newItem().orElse(ByteString.EMPTY).toStringUtf8()));
+        }
+        assertThat(changes).containsExactly("2>3", "1>", ">1");
+        assertThat(MapCopies.clusters(store)).containsExactly(-7L);
+        assertThat(MapCopies.newest(store, -7).orElseThrow().getTablesList())
+                .containsExactly(TABLE);
+        assertThat(problems(store)).isEmpty();
+    }
+
+    private void commit(
+            TableArchive archive,
+            Span span,
+            RecoveryManifest.Builder manifest,
+            ArchiveRecord... records) {
+        DataWriter writer =
+                archive.writer(
+                        span.kind() == Span.Kind.BASE ? span.from() : span.to(), List.of(), random);
+        archive.commit(
+                span,
+                manifest.setTable(TABLE).setDays(35).addAllFiles(write(writer, records)).build());
+    }
+
+    private static List<ArchiveFile> write(DataWriter writer, ArchiveRecord... records) {
+        List.of(records).forEach(writer::add);
+        return writer.flush();
+    }
+
+    private static ArchiveRecord record(String key, long version, String item) {
+        ArchiveRecord.Builder record =
+                ArchiveRecord.newBuilder().setKey(ByteString.copyFromUtf8(key)).setVersion(version);
+        return (item.isEmpty() ? record : record.setItem(ByteString.copyFromUtf8(item))).build();
+    }
+
+    private static List<String> read(Cursor<ArchiveRecord> cursor) {
+        List<String> items = new ArrayList<>();
+        try (cursor) {
+            cursor.forEachRemaining(item ->
+                    items.add(item.getKey().toStringUtf8() + "=" + item.getItem().toStringUtf8()));
+        }
+        return items;
+    }
+
+    private List<String> names(String pattern) {
+        List<String> names =
+                objects.list("").stream()
+                        .map(ObjectStore.Entry::key)
+                        .filter(name -> name.matches(pattern))
+                        .toList();
+        assertThat(names).hasSizeGreaterThan(6);
+        return names;
+    }
+
+    private static List<String> problems(BackupStore store) {
+        return ArchiveVerifier.verify(store, Optional.empty(), _ -> {}).problems();
+    }
+
+    private ArchiveKeys keys(String text) throws IOException {
+        return ArchiveKeys.read(Files.writeString(directory.resolve("keys"), text));
+    }
+}
