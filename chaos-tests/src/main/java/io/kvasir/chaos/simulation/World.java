@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.transaction.BackupRun;
 import io.kvasir.chaos.simulation.transaction.TransactionRun;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Checker;
@@ -138,6 +139,15 @@ public enum World {
         Played play(Seed seed) {
             TransactionRun run = TransactionRun.of(seed);
             return new Played(run.trace(), verdicts("transactions", run.verdict()));
+        }
+    },
+    /// Restores of random moments, with transactions, dying workers and a failing object store.
+    BACKUPS {
+        @Override
+        Played play(Seed seed) {
+            BackupRun run = new BackupRun(seed);
+            Verdict verdict = run.play();
+            return new Played(run.trace(), verdicts("restores", verdict));
         }
     };
 

@@ -1,6 +1,7 @@
 package io.kvasir.chaos.simulation.transaction;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.key.KeyRange;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.store.Space;
 import java.util.ArrayList;
@@ -12,14 +13,49 @@ import java.util.TreeSet;
 final class GivenVersions {
     private final TreeMap<Long, TreeSet<Long>> byTransaction = new TreeMap<>();
 
+    /// The lists of each item by version; a deletion is an empty list.
+    private final TreeMap<Bytes, TreeMap<Long, List<Long>>> byKey = new TreeMap<>();
+
     /// Records a stored item. Its last writer is the last element of its list.
     void stored(Bytes key, Bytes value) {
         if (Space.ITEM.holds(key)) {
             List<Long> list = TransactingClient.values(SimulatedPartition.wire(key, value));
+            history(key).put(StoredItem.decode(key, value).version(), list);
             byTransaction
                     .computeIfAbsent(list.getLast(), _ -> new TreeSet<>())
                     .add(StoredItem.decode(key, value).version());
         }
+    }
+
+    void deleted(Bytes key, long version) {
+        if (Space.ITEM.holds(key)) {
+            history(key).put(version, List.of());
+        }
+    }
+
+    private TreeMap<Long, List<Long>> history(Bytes key) {
+        return byKey.computeIfAbsent(Space.inner(key), _ -> new TreeMap<>());
+    }
+
+    /// The items of a range as of a version.
+    TreeMap<Bytes, List<Long>> at(KeyRange range, long version) {
+        TreeMap<Bytes, List<Long>> items = new TreeMap<>();
+        byKey.forEach((key, lists) -> {
+            var list = lists.floorEntry(version);
+            if (range.contains(key) && list != null && !list.getValue().isEmpty()) {
+                items.put(key, list.getValue());
+            }
+        });
+        return items;
+    }
+
+    /// The versions of all writes to a range, ascending.
+    List<Long> all(KeyRange range) {
+        return byKey.entrySet().stream()
+                .filter(each -> range.contains(each.getKey()))
+                .flatMap(each -> each.getValue().keySet().stream())
+                .sorted()
+                .toList();
     }
 
     /// The transactions whose items have more than one version.

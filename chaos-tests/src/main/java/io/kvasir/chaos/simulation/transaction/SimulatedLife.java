@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /// One run of routers, clients and partitions: under faults until the clients finish, then without
 /// faults until no work remains.
@@ -47,23 +48,32 @@ final class SimulatedLife {
     private final Trouble trouble;
     private final SimulatedNetwork network;
     private final SimulatedMap map;
-    private final List<Bytes> cuts = new ArrayList<>();
-    private final List<Bytes> keys = new ArrayList<>();
+    private final List<Bytes> cuts;
+    private final List<Bytes> keys;
     private final List<SimulatedRouter> routers = new ArrayList<>();
     private final List<ListTransaction> history = new ArrayList<>();
     private final AtomicLong ids = new AtomicLong();
     private boolean peace;
 
     SimulatedLife(Seed seed, Trouble trouble, int routers) {
+        this(
+                seed,
+                trouble,
+                routers,
+                IntStream.rangeClosed(1, KEYS)
+                        .mapToObj(i ->
+                                GlobalKey.of(
+                                        new KeyspaceId(i), Bytes.utf8("item-" + i), Bytes.EMPTY))
+                        .toList());
+    }
+
+    /// @param keys ascending; partitions split and merge at every other one
+    SimulatedLife(Seed seed, Trouble trouble, int routers, List<Bytes> keys) {
         this.world = new SimulatedWorld(seed);
         this.trouble = trouble;
         this.network = new SimulatedNetwork(world, trouble.network());
-        for (int i = 1; i <= KEYS; i++) {
-            keys.add(GlobalKey.of(new KeyspaceId(i), Bytes.utf8("item-" + i), Bytes.EMPTY));
-        }
-        for (int i : new int[] {3, 5}) {
-            cuts.add(keys.get(i - 1));
-        }
+        this.keys = keys;
+        this.cuts = IntStream.range(1, keys.size() / 2).mapToObj(i -> keys.get(2 * i)).toList();
         this.map = new SimulatedMap(world, cuts);
         for (int i = 0; i < routers; i++) {
             this.routers.add(router(i));
@@ -87,7 +97,19 @@ final class SimulatedLife {
                 });
     }
 
-    End run(int clients, int operations) {
+    SimulatedWorld world() {
+        return world;
+    }
+
+    SimulatedMap map() {
+        return map;
+    }
+
+    long nextId() {
+        return ids.incrementAndGet();
+    }
+
+    List<TransactingClient> startClients(int clients, int operations) {
         List<TransactingClient> all = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
             all.add(
@@ -102,8 +124,17 @@ final class SimulatedLife {
                             operations));
         }
         all.forEach(client -> world.after(world.between(0, SimulatedWorld.MILLIS), client::next));
+        return all;
+    }
+
+    void startFaults() {
         changeLeaders();
         changeMap();
+    }
+
+    End run(int clients, int operations) {
+        List<TransactingClient> all = startClients(clients, operations);
+        startFaults();
         while (!all.stream().allMatch(TransactingClient::isDone)) {
             if (world.now() > TROUBLE_NANOS_MAX) {
                 throw new AssertionError("clients are not done after " + world.now() + " ns");
@@ -197,7 +228,7 @@ final class SimulatedLife {
     }
 
     /// @param later when to check for data that should have expired; 0 to skip the check
-    private End end(long later) {
+    End end(long later) {
         peace = true;
         network.heal();
         world.note("peace");

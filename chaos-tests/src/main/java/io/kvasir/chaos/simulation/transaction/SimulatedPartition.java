@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.Descriptor;
@@ -11,16 +12,21 @@ import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.LastDeletes;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.Progress;
+import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.Transition;
 import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.WriteCommand;
+import io.kvasir.node.partition.command.WriteOutcome;
+import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.Commands.Result;
 import io.kvasir.node.partition.evaluation.EvaluationContext;
+import io.kvasir.node.partition.evaluation.WriteAdmission;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.log.Entry;
 import io.kvasir.node.partition.log.Overlay;
 import io.kvasir.node.partition.maintenance.Maintenance;
+import io.kvasir.node.partition.split.Merges;
 import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.proposer.StepReply;
@@ -30,6 +36,7 @@ import io.kvasir.node.service.Reader;
 import io.kvasir.node.service.Steps;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.Lock;
@@ -41,11 +48,16 @@ import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.replication.LogPosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A partition that runs the real evaluation, entries and transitions on an in-memory store. When
@@ -53,7 +65,7 @@ import org.jspecify.annotations.Nullable;
 /// response.
 final class SimulatedPartition {
     private static final long COMMIT_NANOS_MAX = 3 * SimulatedWorld.MILLIS;
-    private static final long WALL_MS = 1_700_000_000_000L;
+
     private static final StorageError NOT_LEADER = error(ErrorCode.NOT_LEADER, "no leader now");
 
     private final SimulatedWorld world;
@@ -98,7 +110,7 @@ final class SimulatedPartition {
     }
 
     private long wallMs() {
-        return WALL_MS + world.now() / SimulatedWorld.MILLIS + skewMs;
+        return world.wallMs() + skewMs;
     }
 
     /// @param answer not called if the response is lost in a leader change
@@ -131,15 +143,22 @@ final class SimulatedPartition {
             refused.accept(NOT_LEADER);
             return;
         }
+        WriteOutcome.Failed rejection = WriteAdmission.rejection(command, state, wallMs());
+        if (rejection != null) {
+            refused.accept(error(rejection.code(), "rejected by the table's rules"));
+            return;
+        }
         long version = HybridTime.next(hybridTime, command.observedVersion(), wallMs());
         Result result =
-                io.kvasir.node.partition.evaluation.Commands.evaluate(
+                Commands.evaluateWithRules(
                         command,
                         new EvaluationContext(
                                 version,
                                 wallMs(),
                                 key -> overlay.get(key, store::get),
-                                state.locks() > 0 || overlay.mayLock()));
+                                state.locks() > 0 || overlay.mayLock(),
+                                state.tables()),
+                        0);
         hybridTime = version;
         append(
                 result.mutations(),
@@ -183,7 +202,10 @@ final class SimulatedPartition {
                     store.put(key, value);
                     versions.stored(key, value);
                 }
-                case Mutation.Delete(Bytes key, _) -> store.remove(key);
+                case Mutation.Delete(Bytes key, long version) -> {
+                    store.remove(key);
+                    versions.deleted(key, version == 0 ? each.entry().hybridTime() : version);
+                }
                 case Mutation.DeleteRange(Bytes start, Bytes end) ->
                         store.subMap(start, end).clear();
             }
@@ -329,12 +351,54 @@ final class SimulatedPartition {
 
     /// Commits and responds to all in-flight entries, and accepts nothing afterwards.
     void retire() {
+        drain();
+        retired = true;
+    }
+
+    private void drain() {
         while (!inFlight.isEmpty()) {
             InFlight first = inFlight.removeFirst();
             apply(first);
             first.committed().run();
         }
-        retired = true;
+    }
+
+    boolean isLeading() {
+        return leading;
+    }
+
+    PartitionState state() {
+        return state;
+    }
+
+    /// Commits the entries in flight, and then one with a version of its own.
+    void fence(long versionMin, Function<PartitionState, List<Mutation>> command) {
+        drain();
+        hybridTime = Math.max(versionMin, HybridTime.next(hybridTime, wallMs()));
+        append(command.apply(state.asOf(hybridTime)), () -> {}, () -> {});
+        drain();
+    }
+
+    StoreReader reader() {
+        return new StoreReader() {
+            @Override
+            public Lookup get(Bytes key, Tier tier) {
+                Bytes value = store.get(key);
+                return value == null ? Lookup.Absent.INSTANCE : new Lookup.Found(value);
+            }
+
+            @Override
+            public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
+                var part = store.subMap(range.start(), endOf(range));
+                for (var each :
+                        (direction == Direction.FORWARD ? part : part.reversed()).entrySet()) {
+                    if (!visitor.visit(each.getKey(), each.getValue())) {
+                        break;
+                    }
+                }
+                return ScanEnd.COMPLETE;
+            }
+        };
     }
 
     /// Takes over the retired partitions' data within this partition's range.
@@ -343,6 +407,14 @@ final class SimulatedPartition {
             copy(Space.ITEM.range(range()), parent);
             copy(Space.TXN.range(range()), parent);
             copy(Maintenance.tokens(range()), parent);
+            // As on a node, a split keeps the other half's change records.
+            Predicate<Bytes> kept =
+                    parents.size() == 1 ? _ -> true : Merges.absorbed(parent.range());
+            parent.store.forEach((key, value) -> {
+                if (Space.CHANGE.holds(key) && kept.test(key)) {
+                    store.put(key, value);
+                }
+            });
             hybridTime = Math.max(hybridTime, parent.state.hybridTime());
         }
         long locks = store.keySet().stream().filter(LockRecord::isLockKey).count();
@@ -352,9 +424,26 @@ final class SimulatedPartition {
                         new Progress(LogPosition.NONE, 0, 0, hybridTime),
                         locks,
                         LastDeletes.ofAll(hybridTime),
-                        KnownTables.NONE,
+                        inheritedRules(parents.stream().map(SimulatedPartition::state).toList()),
                         new TreeMap<>(),
                         Optional.empty());
+    }
+
+    private static KnownTables inheritedRules(List<PartitionState> parents) {
+        TreeMap<Integer, TableRules> rules = new TreeMap<>();
+        for (PartitionState parent : parents) {
+            parent.tables()
+                    .rules()
+                    .forEach((table, known) ->
+                            rules.merge(
+                                    table,
+                                    known,
+                                    BinaryOperator.maxBy(
+                                            Comparator.comparingLong(TableRules::version))));
+        }
+        rules.replaceAll((table, newest) ->
+                newest.with(newest.bulk().appliedTo(new KeyspaceId(table), parents)));
+        return new KnownTables(new TreeSet<>(), rules, KnownTables.NONE.sweep(), false);
     }
 
     private void copy(KeyRange range, SimulatedPartition parent) {

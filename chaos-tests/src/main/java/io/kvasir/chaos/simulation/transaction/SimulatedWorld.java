@@ -1,6 +1,7 @@
 package io.kvasir.chaos.simulation.transaction;
 
 import io.kvasir.testkit.Seed;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,6 +23,7 @@ final class SimulatedWorld {
     private final List<String> trace = new ArrayList<>();
     private long number;
     private long nowNanos;
+    private long wallStartMs = 1_700_000_000_000L;
 
     SimulatedWorld(Seed seed) {
         this.random = seed.random("world");
@@ -29,6 +31,15 @@ final class SimulatedWorld {
 
     long now() {
         return nowNanos;
+    }
+
+    long wallMs() {
+        return wallStartMs + nowNanos / MILLIS;
+    }
+
+    /// Advances all wall clocks without running the events of that time.
+    void skip(Duration idle) {
+        wallStartMs += idle.toMillis();
     }
 
     RandomGenerator random() {

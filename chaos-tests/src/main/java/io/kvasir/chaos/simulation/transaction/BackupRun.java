@@ -1,0 +1,396 @@
+package io.kvasir.chaos.simulation.transaction;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveVerifier;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.format.Cursor;
+import io.kvasir.archive.format.TableArchive;
+import io.kvasir.archive.format.Versions;
+import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.jobs.Job;
+import io.kvasir.jobs.JobHandler;
+import io.kvasir.jobs.JobResult;
+import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.Lease;
+import io.kvasir.jobs.LeaseLostException;
+import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.jobs.backup.BackupContext;
+import io.kvasir.jobs.backup.BackupJob;
+import io.kvasir.jobs.backup.LiveTable;
+import io.kvasir.jobs.backup.OnDemandBackups;
+import io.kvasir.jobs.backup.RecoveryJob;
+import io.kvasir.jobs.backup.RestorePoints;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.item.ItemSize;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.ArchiveRecord;
+import io.kvasir.proto.internal.v1.Delete;
+import io.kvasir.proto.internal.v1.Put;
+import io.kvasir.proto.internal.v1.RestorePoint;
+import io.kvasir.proto.internal.v1.WriteOperation;
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.RecoveryWindow;
+import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.proto.v1.Table;
+import io.kvasir.proto.v1.TableState;
+import io.kvasir.routing.Caller;
+import io.kvasir.testkit.Seed;
+import io.kvasir.testkit.checker.Verdict;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/// A simulation of the real backup jobs over several days. Transactions span a table with recovery
+/// and one without, while partitions split, merge and change leaders. Workers die, or pause until
+/// others have taken over, and the object store fails. Every restore must equal the history of the
+/// items at its version. Deterministic for a given seed.
+public final class BackupRun {
+    private static final Table RECOVERED = table(1);
+    private static final List<Table> TABLES = List.of(RECOVERED, table(2));
+    private static final String ARCHIVE = "archive";
+    private static final int KEYS_PER_TABLE = 5;
+    private static final int PHASES = 4;
+    private static final int STEPS = 12;
+    private static final int OBJECT_BYTES = 400;
+    private static final Caller CALLER =
+            Caller.anonymous("simulation", Deadline.after(1, TimeUnit.DAYS));
+
+    /// Not an exception, so that no handler cleans up after it.
+    private static final class Death extends Error {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private record Restored(RestorePoint point, TreeMap<Bytes, List<Long>> items) {}
+
+    private final SimulatedLife life;
+    private final SimulatedWorld world;
+    private final SimulatedSource source;
+    private final BackupContext context;
+    private final BackupStore store;
+    private final RestorePoints points;
+    private final List<Backup> backups = new ArrayList<>();
+    private final List<Restored> restores = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+    private List<TransactingClient> clients = List.of();
+    private boolean hasFaults;
+    private boolean isPaused;
+
+    public BackupRun(Seed seed) {
+        var trouble =
+                new SimulatedLife.Trouble(
+                        new SimulatedNetwork.Faults(0.01, 0.05, 0.01),
+                        0.005,
+                        3 * SimulatedWorld.SECONDS,
+                        SimulatedWorld.SECONDS);
+        life =
+                new SimulatedLife(
+                        seed,
+                        trouble,
+                        2,
+                        TABLES.stream()
+                                .flatMap(table ->
+                                        IntStream.range(0, KEYS_PER_TABLE)
+                                                .mapToObj(i -> key(table, "list-" + i)))
+                                .sorted()
+                                .toList());
+        world = life.world();
+        source = new SimulatedSource(world, life.map(), this::delay);
+        store =
+                new BackupStore(
+                        new FailingObjectStore(
+                                new MemoryObjectStore(),
+                                this::delay,
+                                () -> hasFaults && world.chance(0.01)),
+                        ArchiveKeys.NONE,
+                        OBJECT_BYTES);
+        context =
+                new BackupContext(
+                        source,
+                        source,
+                        new Jobs(new MemoryJobStore(), () -> Instant.ofEpochMilli(world.wallMs())),
+                        new TreeMap<>(Map.of(ARCHIVE, store)),
+                        seed.random("names"),
+                        Duration.ofMillis(500));
+        points = new RestorePoints(context);
+    }
+
+    private static Table table(int keyspace) {
+        return Table.newBuilder()
+                .setName("table-" + keyspace)
+                .setId("id-" + keyspace)
+                .setKeyspace(keyspace)
+                .setState(TableState.ACTIVE)
+                .build();
+    }
+
+    private static Bytes key(Table table, String name) {
+        return GlobalKey.of(new KeyspaceId(table.getKeyspace()), Bytes.utf8(name), Bytes.EMPTY);
+    }
+
+    private static KeyRange range(Table table) {
+        return GlobalKey.keyspaceRange(new KeyspaceId(table.getKeyspace()));
+    }
+
+    /// All events in order; equal for identical runs.
+    public List<String> trace() {
+        return world.trace();
+    }
+
+    public Verdict play() {
+        source.put(new LiveTable(RECOVERED, 1, 1, ARCHIVE, List.of(), ""));
+        source.put(new LiveTable(TABLES.getLast(), 1, 0, "", List.of(), ""));
+        RecoveryJob.wake(context.jobs(), source.find(RECOVERED.getName()).orElseThrow());
+        life.startFaults();
+        for (int phase = 0; phase < PHASES; phase++) {
+            phase();
+        }
+        deleteAndRestore();
+        for (Backup backup : backups) {
+            restore(RestoreSource.newBuilder().setBackupId(backup.getId()));
+        }
+        violations.addAll(ArchiveVerifier.verify(store, Optional.empty(), _ -> {}).problems());
+        world.skip(Duration.ofDays(3));
+        workUntil(
+                "the deleted table expires",
+                () -> context.jobs().list(RecoveryJob.KIND, "").isEmpty());
+        return verdict();
+    }
+
+    /// Faults, then peace in which gaps must heal, then idle hours in which unarchived changes are
+    /// trimmed.
+    private void phase() {
+        hasFaults = true;
+        for (int step = 0; step < STEPS; step++) {
+            startClients();
+            attempt(world.chance(0.15) ? this::backUp : this::restoreRandomMoment);
+            work();
+        }
+        hasFaults = false;
+        workUntil("clients finish", () -> clients.stream().allMatch(TransactingClient::isDone));
+        world.runTo(world.now() + 30 * SimulatedWorld.SECONDS);
+        long written = lastWrite(RECOVERED);
+        workUntil(
+                "archiving catches up",
+                () ->
+                        context.jobs().list(BackupJob.KIND, "").isEmpty()
+                                && new TableArchive(store, RECOVERED.getId())
+                                                .timeline()
+                                                .restorableEnd()
+                                        >= written);
+        if (world.chance(0.5)) {
+            putOrDelete();
+        }
+        world.skip(Duration.ofHours(world.between(2, 20)));
+    }
+
+    private void startClients() {
+        if (clients.stream().allMatch(TransactingClient::isDone)) {
+            clients = life.startClients(3, 6);
+        }
+    }
+
+    private void deleteAndRestore() {
+        hasFaults = true;
+        startClients();
+        source.delete(RECOVERED);
+        workUntil(
+                "the deleted table is released", () -> source.find(RECOVERED.getName()).isEmpty());
+        hasFaults = false;
+        violations.addAll(life.end(0).apart());
+        if (restore(RestoreSource.newBuilder().setTable(RECOVERED.getName())).getVersion()
+                < lastWrite(RECOVERED)) {
+            violations.add("the deleted table lacks its last write");
+        }
+        for (int i = 0; i < STEPS; i++) {
+            restoreRandomMoment();
+        }
+    }
+
+    private void delay() {
+        world.runTo(world.now() + world.between(0, 3 * SimulatedWorld.MILLIS));
+        if (!hasFaults) {
+            return;
+        }
+        if (world.chance(0.1)) {
+            putOrDelete();
+        }
+        if (world.chance(0.002)) {
+            throw new Death();
+        }
+        if (!isPaused && world.chance(0.002)) {
+            world.note("a worker pauses");
+            isPaused = true;
+            world.runTo(world.now() + Lease.DURATION.toNanos());
+            IntStream.range(0, 3).forEach(_ -> work());
+            isPaused = false;
+        }
+    }
+
+    private void putOrDelete() {
+        Bytes key =
+                key(
+                        TABLES.get(world.random().nextInt(TABLES.size())),
+                        "plain-" + world.random().nextInt(KEYS_PER_TABLE));
+        WriteOperation.Builder write = WriteOperation.newBuilder().setKey(ItemCodec.toWire(key));
+        Item item =
+                Item.of(
+                        "v",
+                        new AttributeValue.ListValue(List.of(AttributeValue.of(life.nextId()))));
+        if (world.chance(0.4)) {
+            write.setDelete(Delete.getDefaultInstance());
+        } else {
+            write.setPut(
+                    Put.newBuilder()
+                            .setItem(ItemCodec.toBytes(item))
+                            .setSizeBytes((int) ItemSize.of(item)));
+        }
+        life.map().copy().floorEntry(key).getValue().write(write.build(), _ -> {}, _ -> {});
+    }
+
+    private void work() {
+        for (Job job : context.jobs().due()) {
+            JobHandler handler =
+                    job.kind().equals(BackupJob.KIND)
+                            ? new BackupJob(context)
+                            : new RecoveryJob(context);
+            attempt(() ->
+                    context.jobs()
+                            .acquire(job)
+                            .ifPresent(lease -> lease.run(_ -> quietly(handler, lease))));
+        }
+        world.runTo(world.now() + world.between(0, 2 * SimulatedWorld.SECONDS));
+    }
+
+    /// Retries after injected failures without logging them, and reports all others.
+    private JobResult quietly(JobHandler handler, Lease lease)
+            throws IOException, InterruptedException {
+        try {
+            return handler.run(lease);
+        } catch (UncheckedIOException | RequestFailedException | LeaseLostException e) {
+            world.note("a job is retried");
+        } catch (RuntimeException e) {
+            violations.add("job " + lease.job() + " threw " + e);
+        }
+        return JobResult.again(Duration.ZERO);
+    }
+
+    private void workUntil(String goal, BooleanSupplier isReached) {
+        for (int round = 0; !isReached.getAsBoolean(); round++) {
+            if (round > 1000) {
+                throw new AssertionError("never happened: " + goal + " " + violations);
+            }
+            work();
+        }
+    }
+
+    private void attempt(Runnable action) {
+        try {
+            action.run();
+        } catch (Death | UncheckedIOException | RequestFailedException e) {
+            world.note("failed: " + e);
+        } catch (CorruptArchiveException e) {
+            violations.add(e.toString());
+        }
+    }
+
+    private void backUp() {
+        long written = TABLES.stream().mapToLong(this::lastWrite).max().orElseThrow();
+        backups.addAll(
+                new OnDemandBackups(context)
+                        .start(
+                                TABLES.stream()
+                                        .map(table -> source.find(table.getName()).orElseThrow())
+                                        .toList(),
+                                "all",
+                                "",
+                                CALLER));
+        if (Versions.endOf(backups.getLast().getTimeMs()) < written) {
+            violations.add("a backup lacks a write that preceded it");
+        }
+    }
+
+    private long lastWrite(Table table) {
+        return life.map().versions().all(range(table)).stream().reduce(0L, Math::max);
+    }
+
+    /// Restores the latest state, or a time near a write in a window that the archive reports.
+    private void restoreRandomMoment() {
+        RestoreSource.Builder wanted = RestoreSource.newBuilder().setTable(RECOVERED.getName());
+        List<RecoveryWindow> windows =
+                points.recoverable(RECOVERED.getName(), "").stream()
+                        .flatMap(status -> status.getWindowsList().stream())
+                        .toList();
+        List<Long> writes = life.map().versions().all(range(RECOVERED));
+        if (!windows.isEmpty() && !writes.isEmpty() && world.chance(0.7)) {
+            RecoveryWindow window = windows.get(world.random().nextInt(windows.size()));
+            long nearMs =
+                    Versions.millis(writes.get(world.random().nextInt(writes.size())))
+                            - world.between(0, 1);
+            wanted.setTimeMs(Math.clamp(nearMs, window.getFromMs(), window.getToMs()));
+        }
+        restore(wanted);
+    }
+
+    /// Reads a state in several parts, as a restore does that other workers resume.
+    private RestorePoint restore(RestoreSource.Builder wanted) {
+        RestorePoint point = points.resolve(wanted.build());
+        TreeMap<Bytes, List<Long>> items = new TreeMap<>();
+        ByteString after = ByteString.EMPTY;
+        for (boolean hasMore = true; hasMore; ) {
+            try (Cursor<ArchiveRecord> cursor = points.items(point, after)) {
+                while (cursor.hasNext() && world.chance(0.95)) {
+                    ArchiveRecord item = cursor.next();
+                    after = item.getKey();
+                    items.put(
+                            range(point.getTable()).start().concat(ItemCodec.fromWire(after)),
+                            TransactingClient.values(
+                                    io.kvasir.proto.internal.v1.StoredItem.newBuilder()
+                                            .setFound(true)
+                                            .setItem(item.getItem())
+                                            .build()));
+                }
+                hasMore = cursor.hasNext();
+            }
+        }
+        world.note("restored " + point.getVersion() + " " + items.values());
+        restores.add(new Restored(point, items));
+        return point;
+    }
+
+    /// Compares at the end, when every transaction has been resolved.
+    private Verdict verdict() {
+        for (Restored each : restores) {
+            var expected =
+                    life.map()
+                            .versions()
+                            .at(range(each.point().getTable()), each.point().getVersion());
+            if (!expected.equals(each.items())) {
+                return new Verdict.Violated(
+                        "a restore differs from the history at "
+                                + Versions.instant(each.point().getVersion()),
+                        List.of("restored " + each.items(), "expected " + expected));
+            }
+        }
+        return violations.isEmpty()
+                ? new Verdict.Holds(restores.size())
+                : new Verdict.Violated(violations.getFirst(), violations);
+    }
+}
