@@ -49,7 +49,7 @@ public final class RoutingCore implements AutoCloseable {
 
     private final ScheduledExecutorService timer;
     private @Nullable MapFileWriter mapFileWriter;
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService threads;
     private final Transactions transactions;
     private final MapCache cache;
     private final StorageNodes nodes;
@@ -70,6 +70,7 @@ public final class RoutingCore implements AutoCloseable {
             Network network,
             RandomGenerator random) {
         this.timer = timer;
+        this.threads = network.newVirtualThreads();
         this.cache = new MapCache(events);
         this.nodes = new StorageNodes(network, System::nanoTime);
         this.controlPlane =

@@ -485,7 +485,7 @@ public final class Proposer {
         metrics.batchOperations.record(inFlight.operations().size());
         metrics.entryBytes.record(bytes.length);
         var _ =
-                log.append(bytes)
+                CommitSpans.append(log, partition.state().partition(), inFlight, bytes)
                         .whenComplete((result, failure) ->
                                 resolved(
                                         inFlight,

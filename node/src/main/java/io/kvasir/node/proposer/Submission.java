@@ -6,6 +6,7 @@ import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.queue.FairQueue;
+import io.kvasir.runtime.trace.Trace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +23,7 @@ final class Submission {
     private final CompletableFuture<Reply> reply = new CompletableFuture<>();
     private final @Nullable CommandOutcome[] outcomes;
     private final List<Operation> operations;
+    private final @Nullable Trace trace = Trace.current();
     private int waiting;
     private long appliedIndex;
 
@@ -33,6 +35,9 @@ final class Submission {
         /// The lane in the proposer's queue.
         final int keyspace;
 
+        /// Null unless the request is sampled.
+        final @Nullable Trace trace;
+
         private final Submission submission;
         private final int slot;
         int attempts;
@@ -42,6 +47,7 @@ final class Submission {
             this.deadlineNanos = deadlineNanos;
             this.submission = owner;
             this.slot = slot;
+            this.trace = owner.trace;
             this.keyspace = keyspace(command);
         }
 

@@ -12,6 +12,7 @@ import io.kvasir.proto.internal.v1.PartitionRef;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.replication.FenceResult;
+import io.kvasir.runtime.trace.Trace;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -171,8 +172,7 @@ final class Access {
     static CompletableFuture<Replica> fenced(Replica replica) {
         return Safeguard.READ_FENCE.isOff()
                 ? CompletableFuture.completedFuture(replica)
-                : replica.log()
-                        .readFence()
+                : Trace.timed("raft.read_index", replica.log().readFence())
                         .thenApply(result -> {
                             if (result instanceof FenceResult.Failed) {
                                 throw new RefusedException(Failures.notLeader(replica));

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Builders of request-level errors, including their leader and partition hints.
 final class Failures {
@@ -49,6 +50,11 @@ final class Failures {
                 .setRetryAfterMs(throttling.retryAfter().toMillis())
                 .setThrottling(ThrottlingCodec.toWire(throttling))
                 .build();
+    }
+
+    /// Returns the name of an error's code, or null for the default instance.
+    static @Nullable String name(StorageError error) {
+        return error.getCode() == 0 ? null : ErrorCode.of(error.getCode()).name();
     }
 
     static StorageError notLeader(Replica replica) {

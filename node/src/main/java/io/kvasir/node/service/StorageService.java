@@ -58,6 +58,7 @@ import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.replication.log.Burst;
 import io.kvasir.runtime.limit.MemoryLimit;
+import io.kvasir.runtime.trace.GrpcTracing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -328,8 +329,13 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             Function<T, StorageError> error) {
         long begun = System.nanoTime();
         var _ =
-                begin(work)
-                        .exceptionally(failure -> failed.apply(told(failure)))
+                GrpcTracing.serve(
+                                operation,
+                                () ->
+                                        begin(work)
+                                                .exceptionally(
+                                                        failure -> failed.apply(told(failure))),
+                                response -> Failures.name(error.apply(response)))
                         .thenAccept(response -> {
                             int code = error.apply(response).getCode();
                             metrics.record(operation, code, System.nanoTime() - begun);

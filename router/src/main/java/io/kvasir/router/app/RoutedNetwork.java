@@ -5,16 +5,35 @@ import io.grpc.ManagedChannel;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.node.Network;
 import io.kvasir.runtime.rpc.NetworkThreads;
+import io.kvasir.runtime.trace.GrpcTracing;
+import io.kvasir.runtime.trace.Trace;
+import io.kvasir.runtime.trace.Tracing;
+import java.util.List;
+import java.util.Optional;
 
 /// The routing core's network, which runs on the same event loops that serve the router's clients.
-record RoutedNetwork(NetworkThreads threads, ChannelCredentials credentials) implements Network {
+record RoutedNetwork(
+        NetworkThreads threads, ChannelCredentials credentials, Optional<Tracing> tracing)
+        implements Network {
     @Override
     public ManagedChannel connect(String address) {
-        return threads.connect(() -> RoutingCore.channel(address, credentials));
+        return threads.connect(() ->
+                RoutingCore.channel(address, credentials)
+                        .intercept(List.copyOf(GrpcTracing.of(tracing))));
     }
 
     @Override
     public void after(long nanos, Runnable task) {
         threads.after(nanos, task);
+    }
+
+    @Override
+    public boolean isTraced() {
+        return tracing.isPresent() && Trace.current() != null;
+    }
+
+    @Override
+    public Runnable continued(Runnable task) {
+        return tracing.isPresent() ? Trace.continued(task) : task;
     }
 }

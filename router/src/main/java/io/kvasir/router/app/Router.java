@@ -1,6 +1,7 @@
 package io.kvasir.router.app;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.user.UsersFile;
@@ -13,6 +14,7 @@ import io.kvasir.router.auth.CredentialsFile;
 import io.kvasir.router.cache.RouterCache;
 import io.kvasir.router.dynamodb.DynamoDbEndpoint;
 import io.kvasir.router.dynamodb.Operations;
+import io.kvasir.router.dynamodb.TracedEndpoint;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.grpc.AccessInterceptor;
 import io.kvasir.router.grpc.CacheService;
@@ -44,13 +46,15 @@ import io.kvasir.runtime.limit.MemoryLimit;
 import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.tls.ServerTls;
+import io.kvasir.runtime.trace.GrpcTracing;
+import io.kvasir.runtime.trace.Tracing;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,6 +106,7 @@ public final class Router implements AutoCloseable {
             RouterConfig config,
             NetworkThreads network,
             ServerTls tls,
+            Optional<Tracing> tracing,
             RoutingCore core,
             RouterCache cache,
             RequestLimit limit,
@@ -129,24 +134,24 @@ public final class Router implements AutoCloseable {
                 parts.add(
                         ServerTls.start(
                                 config.security().tls(), Role.ROUTER, config.host(), registry));
+        var tracing = Tracing.start(config.tracing(), "router", config.name()).map(parts::add);
         NetworkThreads network = parts.add(NetworkThreads.start());
-        RoutingCore core =
-                RoutingCore.start(
-                        routing(config), metrics, new RoutedNetwork(network, tls.credentials()));
-        parts.add(core);
+        RoutedNetwork routed = new RoutedNetwork(network, tls.credentials(), tracing);
+        RoutingCore core = parts.add(RoutingCore.start(routing(config), metrics, routed));
         RequestLimit limit = new RequestLimit(config.requestsMax());
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
         JobServices jobs =
                 new JobServices(config, core, guarded(config, cache.data()), registry, parts);
         Optional<AccessControl> access = accessControl(config, core, jobs, registry, parts);
-        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        ExecutorService threads = routed.newVirtualThreads();
         parts.add(threads::shutdownNow);
         Shared shared =
                 new Shared(
                         config,
                         network,
                         tls,
+                        tracing,
                         core,
                         cache,
                         limit,
@@ -191,6 +196,8 @@ public final class Router implements AutoCloseable {
                         new TablesService(core, dispatcher, tableWarnings(config.security(), core)),
                         new GroupsService(new GroupService(core, shared.threads), dispatcher),
                         new ClusterService(core, dispatcher));
+        List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
+        interceptors.add(new ResponseAccounting(shared.unsent, shared.network::disconnect));
         RpcServer grpc =
                 RpcServer.start(
                         shared.network,
@@ -199,7 +206,7 @@ public final class Router implements AutoCloseable {
                         Stream.concat(services, shared.jobs.grpc(dispatcher))
                                 .map(shared::served)
                                 .toList(),
-                        List.of(new ResponseAccounting(shared.unsent, shared.network::disconnect)),
+                        interceptors,
                         DataService.NEVER_BLOCKING,
                         config.grpcConnectionAge(),
                         shared.tls.grpc());
@@ -351,7 +358,7 @@ public final class Router implements AutoCloseable {
                 DynamoDbEndpoint.BODY_BYTES_MAX,
                 bodies,
                 shared.unsent,
-                endpoint,
+                TracedEndpoint.of(endpoint, shared.tracing),
                 shared.tls.dynamoDb());
     }
 

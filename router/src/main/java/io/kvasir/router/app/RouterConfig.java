@@ -4,6 +4,7 @@ import io.kvasir.router.grpc.CallDispatcher;
 import io.kvasir.routing.cache.ReplyCache;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.trace.TracingConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,8 @@ public record RouterConfig(
         boolean strongIndexReads,
         DynamoDbConfig dynamodb,
         SecurityConfig security,
-        JobsConfig jobs) {
+        JobsConfig jobs,
+        TracingConfig tracing) {
     public static final int GRPC_PORT_DEFAULT = 7400;
     public static final int HTTP_PORT_DEFAULT = 7480;
     public static final int DYNAMODB_PORT_DEFAULT = 8000;
@@ -77,7 +79,8 @@ public record RouterConfig(
                 false,
                 DynamoDbConfig.DEFAULT,
                 SecurityConfig.OFF,
-                JobsConfig.NONE);
+                JobsConfig.NONE,
+                TracingConfig.OFF);
     }
 
     public static RouterConfig from(Settings settings) {
@@ -106,7 +109,8 @@ public record RouterConfig(
                 settings.flag("strong-index-reads", false),
                 DynamoDbConfig.from(settings),
                 SecurityConfig.from(settings),
-                JobsConfig.from(settings));
+                JobsConfig.from(settings),
+                TracingConfig.forRouter(settings));
     }
 
     private static long cacheBytes(Settings settings) {
@@ -143,6 +147,7 @@ public record RouterConfig(
                 strongIndexReads,
                 dynamodb,
                 security,
-                jobs);
+                jobs,
+                tracing);
     }
 }

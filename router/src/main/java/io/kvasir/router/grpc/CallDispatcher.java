@@ -11,6 +11,7 @@ import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.router.metrics.RouterMetrics;
 import io.kvasir.routing.Caller;
+import io.kvasir.runtime.trace.GrpcTracing;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -126,7 +127,9 @@ public final class CallDispatcher {
             return;
         }
         try {
-            reply = start(operation, deadline(left), work);
+            reply =
+                    GrpcTracing.serve(
+                            operation, () -> start(operation, deadline(left), work), _ -> null);
         } catch (RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         }

@@ -19,6 +19,7 @@ import io.kvasir.proto.Errors;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.PutItemRequest;
+import io.kvasir.runtime.trace.TracingConfig;
 import io.kvasir.testkit.cluster.FakeCluster;
 import io.kvasir.testkit.cluster.FakeControlPlane;
 import java.io.IOException;
@@ -83,7 +84,8 @@ class LeaderlessPartitionTest {
                                 false,
                                 DynamoDbConfig.DEFAULT,
                                 SecurityConfig.OFF,
-                                JobsConfig.NONE));
+                                JobsConfig.NONE,
+                                TracingConfig.OFF));
         channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", router.grpcPort())
                         .usePlaintext()

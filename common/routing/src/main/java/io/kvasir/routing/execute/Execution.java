@@ -13,6 +13,7 @@ import io.kvasir.routing.execute.call.LockSettler;
 import io.kvasir.routing.execute.call.PartitionCalls;
 import io.kvasir.routing.execute.call.RetrySchedule;
 import io.kvasir.routing.map.MapCache;
+import io.kvasir.routing.node.Network;
 import io.kvasir.routing.node.StorageNodes;
 import io.kvasir.routing.request.Consistency;
 import io.kvasir.routing.request.ReadOptions;
@@ -39,6 +40,7 @@ public final class Execution {
 
     private final PartitionCalls calls;
     private final CommittedItems committed;
+    private final Network network;
     private final Backoff backoff;
     private final AttemptTimeouts timeouts;
     private final ScheduledExecutorService timer;
@@ -58,6 +60,7 @@ public final class Execution {
             RandomGenerator random) {
         this.calls = new PartitionCalls(cache, nodes, zone, events, nanoTime, random);
         this.committed = new CommittedItems(timer);
+        this.network = nodes.network();
         this.backoff = backoff;
         this.timeouts = timeouts;
         this.timer = timer;
@@ -130,7 +133,7 @@ public final class Execution {
     /// @return false if the core is closing and `next` will not run
     public boolean after(long pauseNanos, Runnable next) {
         try {
-            var unused = timer.schedule(next, pauseNanos, TimeUnit.NANOSECONDS);
+            var unused = timer.schedule(network.continued(next), pauseNanos, TimeUnit.NANOSECONDS);
             return true;
         } catch (RejectedExecutionException closing) {
             return false;

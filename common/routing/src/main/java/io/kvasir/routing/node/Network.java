@@ -1,6 +1,8 @@
 package io.kvasir.routing.node;
 
 import io.grpc.ManagedChannel;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
 /// The source of a routing core's connections and timers.
@@ -13,4 +15,22 @@ public interface Network {
     ///
     /// @throws RejectedExecutionException if the network is closing
     void after(long nanos, Runnable task);
+
+    /// Whether the calling thread's request is traced. It is then sent without batching, so that
+    /// its calls belong to one trace.
+    default boolean isTraced() {
+        return false;
+    }
+
+    /// Returns a task that continues the calling thread's trace, if any, on another thread.
+    default Runnable continued(Runnable task) {
+        return task;
+    }
+
+    /// Creates an executor with a virtual thread for each task, which continues its submitter's
+    /// trace.
+    default ExecutorService newVirtualThreads() {
+        return Executors.newThreadPerTaskExecutor(
+                task -> Thread.ofVirtual().unstarted(continued(task)));
+    }
 }

@@ -63,6 +63,10 @@ public final class StorageNodes implements AutoCloseable {
         }
     }
 
+    public Network network() {
+        return network;
+    }
+
     public Collection<NodeConnection> connections() {
         return connections.values();
     }

@@ -83,7 +83,8 @@ public final class PartitionCalls {
         this.writes =
                 new RequestBatcher<>(
                         new WriteMerger(),
-                        (partition, request, deadline) -> writeNow(partition, request, deadline, 0),
+                        (partition, request, deadline) ->
+                                writeNow(partition, request, deadline, 0, true),
                         nodes::after,
                         nanoTime);
         this.reads =
@@ -110,26 +111,31 @@ public final class PartitionCalls {
     /// @param failures the request's failures so far, which rotate attempts through the replicas
     public CompletableFuture<Attempt<WriteResponse>> write(
             Partition partition, WriteRequest request, Deadline deadline, int failures) {
-        // Retries bypass batching, so that they cannot delay other requests.
-        return failures == 0
+        return isBatched(failures)
                 ? Throttles.named(writes.send(partition, request, deadline), cache.map())
-                : writeNow(partition, request, deadline, failures);
+                : writeNow(partition, request, deadline, failures, false);
+    }
+
+    /// Retries bypass batching, so that they cannot delay other requests.
+    private boolean isBatched(int failures) {
+        return failures == 0 && !nodes.network().isTraced();
     }
 
     private CompletableFuture<Attempt<WriteResponse>> writeNow(
-            Partition partition, WriteRequest request, Deadline deadline, int failures) {
+            Partition partition,
+            WriteRequest request,
+            Deadline deadline,
+            int failures,
+            boolean batched) {
         return call(
                 partition,
                 replicas.leader(partition, failures),
                 new Outgoing<>(
-                        failures == 0 ? NodeConnection::write : unary(StorageGrpc.getWriteMethod()),
+                        batched ? NodeConnection::write : unary(StorageGrpc.getWriteMethod()),
                         request,
                         true,
                         true,
-                        reply ->
-                                reply.hasError()
-                                        ? Optional.of(reply.getError())
-                                        : Optional.empty()),
+                        WriteResponse::getError),
                 deadline);
     }
 
@@ -143,10 +149,7 @@ public final class PartitionCalls {
                         request,
                         true,
                         true,
-                        reply ->
-                                reply.hasError()
-                                        ? Optional.of(reply.getError())
-                                        : Optional.empty()),
+                        TransactResponse::getError),
                 deadline);
     }
 
@@ -161,10 +164,7 @@ public final class PartitionCalls {
                         request,
                         true,
                         true,
-                        reply ->
-                                reply.hasError()
-                                        ? Optional.of(reply.getError())
-                                        : Optional.empty()),
+                        FeedResponse::getError),
                 deadline);
     }
 
@@ -179,10 +179,7 @@ public final class PartitionCalls {
                         request,
                         false,
                         true,
-                        reply ->
-                                reply.hasError()
-                                        ? Optional.of(reply.getError())
-                                        : Optional.empty()),
+                        PassFeedResponse::getError),
                 deadline);
     }
 
@@ -197,10 +194,7 @@ public final class PartitionCalls {
                         request,
                         false,
                         true,
-                        reply ->
-                                reply.hasError()
-                                        ? Optional.of(reply.getError())
-                                        : Optional.empty()),
+                        ListShardsResponse::getError),
                 deadline);
     }
 
@@ -215,10 +209,7 @@ public final class PartitionCalls {
                         request,
                         false,
                         true,
-                        reply ->
-                                reply.hasError()
-                                        ? Optional.of(reply.getError())
-                                        : Optional.empty()),
+                        ChangedKeysResponse::getError),
                 deadline);
     }
 
@@ -235,10 +226,7 @@ public final class PartitionCalls {
                         request,
                         false,
                         false,
-                        reply ->
-                                reply.hasError()
-                                        ? Optional.of(reply.getError())
-                                        : Optional.empty()),
+                        ReadChangesResponse::getError),
                 deadline,
                 waits);
     }
@@ -259,14 +247,7 @@ public final class PartitionCalls {
         return call(
                 partition,
                 replicas.leader(partition, failures),
-                new Outgoing<>(
-                        longPoll(method),
-                        request,
-                        write,
-                        true,
-                        reply ->
-                                Optional.of(error.apply(reply))
-                                        .filter(failed -> failed.getCode() != 0)),
+                new Outgoing<>(longPoll(method), request, write, true, error),
                 deadline,
                 true);
     }
@@ -302,7 +283,7 @@ public final class PartitionCalls {
             boolean strong,
             Deadline deadline,
             int failures) {
-        if (failures > 0 || !ReadMerger.isMergeable(sent)) {
+        if (!isBatched(failures) || !ReadMerger.isMergeable(sent)) {
             return readNow(partition, sent, strong, deadline, failures);
         }
         var merged = Throttles.named(reads.send(partition, sent, deadline), cache.map());
@@ -334,10 +315,7 @@ public final class PartitionCalls {
                         sent,
                         false,
                         strong,
-                        reply ->
-                                reply.hasError()
-                                        ? Optional.of(reply.getError())
-                                        : Optional.empty()),
+                        ReadResponse::getError),
                 deadline);
     }
 
@@ -425,7 +403,7 @@ public final class PartitionCalls {
             Q request,
             boolean write,
             boolean toLeader,
-            Function<R, Optional<StorageError>> error) {}
+            Function<R, StorageError> error) {}
 
     /// Sends the request in a call of its own.
     private static <Q, R> Transport<Q, R> unary(MethodDescriptor<Q, R> method) {
@@ -483,9 +461,9 @@ public final class PartitionCalls {
         NodeId node = connection.node().id();
         return switch (result) {
             case CallResult.Answered<R> answered -> {
-                Optional<StorageError> error = sent.error().apply(answered.reply());
-                if (error.isPresent()) {
-                    yield rejected(partition, node, sent.toLeader(), error.get());
+                StorageError error = sent.error().apply(answered.reply());
+                if (error.getCode() != 0) {
+                    yield rejected(partition, node, sent.toLeader(), error);
                 }
                 if (sent.toLeader()) {
                     cache.learnLeader(partition.id(), node);
