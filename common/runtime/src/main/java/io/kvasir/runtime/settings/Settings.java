@@ -194,6 +194,11 @@ public final class Settings {
         }
     }
 
+    /// The keys that the file and the flags set.
+    public List<String> givenKeys() {
+        return List.copyOf(given.keySet());
+    }
+
     public List<Described> described() {
         return new ArrayList<>(requested.values());
     }
