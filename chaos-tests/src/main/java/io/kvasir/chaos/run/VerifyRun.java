@@ -21,6 +21,7 @@ import io.kvasir.cli.local.LocalLayout;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
+import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.testkit.history.History;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ import java.util.function.Consumer;
 
 /// One run: a workload under faults, then healing, a final read of all data, and the checks.
 public final class VerifyRun {
-    static final String VERSION = "Kvasir 0.3.0-SNAPSHOT";
+    static final String VERSION = "Kvasir " + ProcessRecord.VERSION;
     private static final int CONTROL_PLANES = 3;
     private static final int ROUTERS = 2;
 
