@@ -121,7 +121,7 @@ public final class Backups implements AutoCloseable {
     }
 
     public RestorePoint resolve(RestoreSource source, Caller caller) {
-        return read(caller, () -> points.resolve(source));
+        return read(caller, () -> points.resolve(source, caller.deadline()));
     }
 
     public CreateBackupResponse createBackup(CreateBackupRequest request, Caller caller) {
@@ -313,7 +313,10 @@ public final class Backups implements AutoCloseable {
                                     core.tables()
                                             .serving(new TableName(request.getTable()), caller));
                     return new ItemRestore(data, table, caller)
-                            .run(request, points, points.resolve(source.build()));
+                            .run(
+                                    request,
+                                    points,
+                                    points.resolve(source.build(), caller.deadline()));
                 };
         return threads.call(
                 caller,

@@ -63,7 +63,7 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
         if (LiveTable.isSystem(target)) {
             throw new InvalidArgumentException("the table name " + target + " is reserved");
         }
-        RestorePoint point = points.resolve(request.getSource());
+        RestorePoint point = points.resolve(request.getSource(), caller.deadline());
         RestoreSource source =
                 request.getSource().toBuilder()
                         .setTable(point.getTable().getName())

@@ -39,7 +39,7 @@ public final class RestorePoints {
     private static final Logger LOG = LoggerFactory.getLogger(RestorePoints.class);
     private static final Duration PIN_LIFE = Duration.ofDays(1);
     private static final Duration PIN_RENEWAL = Duration.ofMinutes(20);
-    private static final int CUT_SECONDS = 3;
+
     private static final int CALL_SECONDS = 15;
     private static final int FACTS_MAX = 10;
 
@@ -54,6 +54,14 @@ public final class RestorePoints {
 
     /// Finds the archive, table and version that a source names.
     public RestorePoint resolve(RestoreSource source) {
+        return resolve(source, Deadline.after(CALL_SECONDS, TimeUnit.SECONDS));
+    }
+
+    /// Waits for a live table's partitions for half of the time, and then uses only the archive.
+    public RestorePoint resolve(RestoreSource source, Deadline deadline) {
+        Deadline half =
+                deadline.offset(
+                        -deadline.timeRemaining(TimeUnit.NANOSECONDS) / 2, TimeUnit.NANOSECONDS);
         if (source.getBackupId().isEmpty() == source.getTable().isEmpty()
                 || (source.hasTimeMs() && source.getTable().isEmpty())) {
             throw new InvalidArgumentException(
@@ -68,7 +76,7 @@ public final class RestorePoints {
                         .filter(table -> selects(source, table.id()));
         RestorePoint point =
                 live.filter(LiveTable::hasRecovery)
-                        .flatMap(table -> ofLive(table, source))
+                        .flatMap(table -> ofLive(table, source, half))
                         .orElseGet(() -> ofArchives(source, live));
         pin(point);
         return point;
@@ -99,7 +107,8 @@ public final class RestorePoints {
                 .build();
     }
 
-    private Optional<RestorePoint> ofLive(LiveTable table, RestoreSource source) {
+    private Optional<RestorePoint> ofLive(
+            LiveTable table, RestoreSource source, Deadline deadline) {
         Timeline timeline = context.tableArchive(table.archive(), table.id()).timeline();
         boolean isRecent =
                 !source.hasTimeMs()
@@ -107,7 +116,7 @@ public final class RestorePoints {
                                 && source.getTimeMs() <= context.nowMs() + FUTURE_MS_MAX);
         if (isRecent && timeline.baseFor(timeline.end()).isPresent()) {
             try {
-                Deadline deadline = Deadline.after(CUT_SECONDS, TimeUnit.SECONDS);
+
                 long wanted = Versions.endOf(source.getTimeMs());
                 TableCapture.Moment now =
                         new TableCapture(context, table, () -> deadline).closePresent(wanted);
@@ -120,6 +129,15 @@ public final class RestorePoints {
                                     .build());
                 }
             } catch (RequestFailedException e) {
+                if (source.hasTimeMs() && e.code() != ErrorCode.TABLE_NOT_FOUND) {
+                    throw new RequestFailedException(
+                            ErrorCode.UNAVAILABLE,
+                            "table %s is archived up to %s, and its later changes are unavailable: %s"
+                                    .formatted(
+                                            table.name(),
+                                            Versions.instant(timeline.end()),
+                                            e.getMessage()));
+                }
                 LOG.info(
                         "Table {} is restorable only as far as it is archived: {}",
                         table.name(),
@@ -148,6 +166,10 @@ public final class RestorePoints {
     private Optional<RestorePoint> within(RecoveryStatus status, RestoreSource source) {
         for (RecoveryWindow window : status.getWindowsList().reversed()) {
             long timeMs = source.hasTimeMs() ? source.getTimeMs() : window.getToMs();
+            // Some AWS SDKs drop the fraction of the earliest restorable time.
+            if (timeMs == window.getFromMs() - window.getFromMs() % 1000) {
+                timeMs = window.getFromMs();
+            }
             if (timeMs >= window.getFromMs() && timeMs <= window.getToMs()) {
                 long version = Versions.endOf(timeMs);
                 return Optional.of(
