@@ -1,0 +1,306 @@
+package io.kvasir.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.kvasir.client.Backups;
+import io.kvasir.client.DeleteItem;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
+import io.kvasir.client.PutItem;
+import io.kvasir.client.Scan;
+import io.kvasir.client.TableIndex;
+import io.kvasir.client.TransactWrite;
+import io.kvasir.client.UpdateItem;
+import io.kvasir.embedded.EphemeralCluster;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.table.TableChange;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.CreateBackupRequest;
+import io.kvasir.proto.v1.ItemDifference;
+import io.kvasir.proto.v1.ListRecoverableTablesRequest;
+import io.kvasir.proto.v1.RestoreItemsRequest;
+import io.kvasir.proto.v1.RestoreItemsResponse;
+import io.kvasir.proto.v1.RestoreSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Backups and restores on a cluster with an encrypted archive.
+class BackupsIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final KeySchema KEYS = KeySchema.of("id", KeyType.S, "line", KeyType.S);
+    private static final int ACCOUNTS = 20;
+
+    @TempDir static Path directory;
+    private static String location;
+    private static EphemeralCluster cluster;
+    private static KvasirClient client;
+    private static Backups backups;
+
+    @BeforeAll
+    static void start() throws IOException {
+        location =
+                "file:"
+                        + directory.resolve("archive")
+                        + "?key-file="
+                        + Files.writeString(directory.resolve("key"), "5a".repeat(32));
+        cluster = EphemeralCluster.builder().archive(location).start();
+        client = connect(cluster);
+        backups = client.backups();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @Test
+    void restoresWholeTransactionsThroughSplitAndMerge() throws Exception {
+        createWithRecovery("Bank");
+        IntStream.range(0, ACCOUNTS).forEach(i -> put("Bank", item("account-" + i, "", 0)));
+        AtomicBoolean isDone = new AtomicBoolean();
+        var transfers =
+                CompletableFuture.runAsync(() -> transfer(isDone), Thread::startVirtualThread);
+        try {
+            int keyspace =
+                    client.describeCluster().getTablesList().stream()
+                            .filter(table -> table.getName().equals("Bank"))
+                            .findFirst()
+                            .orElseThrow()
+                            .getKeyspace();
+            long left = client.describeCluster().getPartitions(0).getPartition().getId();
+            reshape(
+                    2,
+                    () ->
+                            client.admin()
+                                    .split(
+                                            left,
+                                            Optional.of(
+                                                    GlobalKey.segmentRange(
+                                                                    new KeyspaceId(keyspace), 1, 2)
+                                                            .start())));
+            Backup backup = backups.await(backups.create("Bank").getFirst().getId());
+            reshape(1, () -> client.admin().merge(left));
+            backups.restore(backup.getId(), "BankOfBackup");
+            backups.restore("Bank", Instant.ofEpochMilli(backup.getTimeMs()), "BankAtTime");
+        } finally {
+            isDone.set(true);
+        }
+        transfers.get();
+
+        List<Item> accounts = restored(client, "BankOfBackup");
+        assertThat(accounts).hasSize(ACCOUNTS).isEqualTo(restored(client, "BankAtTime"));
+        assertThat(
+                        accounts.stream()
+                                .mapToLong(item ->
+                                        ((AttributeValue.NumberValue) item.get("n"))
+                                                .value()
+                                                .value()
+                                                .longValue())
+                                .sum())
+                .isZero();
+    }
+
+    @Test
+    void newClusterRestoresDeletedTableWithIndexesAndTags() {
+        createWithRecovery(
+                "Orders",
+                TableIndex.global("global", "n", KeyType.N),
+                TableIndex.local("local", "n", KeyType.N));
+        client.updateTable("Orders", TableChange.builder().putTags(Map.of("team", "shop")).build());
+        put("Orders", item("a", "1", 1));
+        String backup = backups.create("Orders").getFirst().getId();
+        put("Orders", item("a", "1", 2));
+        backups.await(backup);
+        put("Orders", item("a", "2", 3));
+        client.deleteTable("Orders");
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        backups.listRecoverable(
+                                        ListRecoverableTablesRequest.newBuilder()
+                                                .setTable("Orders")
+                                                .build())
+                                .getFirst()
+                                .getDeleted());
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> client.createTable("Orders", KEYS) != null);
+
+        try (EphemeralCluster other = EphemeralCluster.builder().archive(location).start();
+                KvasirClient second = connect(other)) {
+            second.backups()
+                    .restore(RestoreSource.newBuilder().setTable("Orders").build(), "Orders");
+            second.backups().restore(backup, "Earlier");
+
+            assertThat(restored(second, "Earlier")).containsExactly(item("a", "1", 1));
+            assertThat(restored(second, "Orders"))
+                    .containsExactly(item("a", "1", 2), item("a", "2", 3));
+            assertThat(second.describeTable("Orders").settings().tags())
+                    .containsEntry("team", "shop");
+            for (String index : List.of("global", "local")) {
+                assertThat(second.pages(Scan.of("Orders").index(index).strong()).items())
+                        .hasSize(2);
+            }
+            second.put(PutItem.into("Orders", item("b", "1", 4)));
+        }
+    }
+
+    @Test
+    void writesChosenItemsBack() {
+        createWithRecovery("Carts");
+        List<Item> before = List.of(item("a", "1", 1), item("a", "11", 1), item("a", "2", 1));
+        before.forEach(item -> put("Carts", item));
+        var request =
+                RestoreItemsRequest.newBuilder()
+                        .setTable("Carts")
+                        .addKeys(ItemCodec.toWire(key("a", "1")));
+        RestoreItemsResponse now = backups.restoreItems(request.build());
+        assertThat(now.getUnchanged()).isEqualTo(1);
+        assertThat(now.getDifferencesList()).isEmpty();
+        put("Carts", item("a", "1", 2));
+        client.delete(DeleteItem.from("Carts", key("a", "2")));
+        put("Carts", item("a", "3", 2));
+        put("Carts", item("b", "1", 2));
+        request.addKeys(ItemCodec.toWire(Item.of("id", AttributeValue.of("a"))))
+                .getSourceBuilder()
+                .setTimeMs(now.getTimeMs());
+
+        assertThat(backups.restoreItems(request.build()).getDifferencesList()).hasSize(3);
+        assertThat(backups.restoreItems(request.setApply(true).build()).getDifferencesList())
+                .hasSize(3)
+                .allMatch(each -> each.getOutcome() == ItemDifference.Outcome.APPLIED);
+        assertThat(client.pages(Scan.of("Carts").strong()).items())
+                .hasSize(4)
+                .containsAll(before)
+                .contains(item("b", "1", 2));
+        for (Instant time : List.of(Instant.EPOCH, Instant.now().plus(Duration.ofDays(1)))) {
+            assertRejected(
+                    ErrorCode.INVALID_RESTORE_TIME, () -> backups.restore("Carts", time, "Never"));
+        }
+    }
+
+    @Test
+    void rejectsCorruptObjectByNameAndDeletesTheBackup() throws IOException {
+        client.createTable("Notes", KEYS);
+        put("Notes", item("a", "1", 1));
+        String id = backups.await(backups.create("Notes").getFirst().getId()).getId();
+        Path object;
+        try (Stream<Path> files = Files.list(directory.resolve("archive/backup-data/" + id))) {
+            object = files.findFirst().orElseThrow();
+        }
+        Files.writeString(object, "x", StandardOpenOption.APPEND);
+
+        assertRejected(ErrorCode.TABLE_ALREADY_EXISTS, () -> backups.restore(id, "Notes"));
+        assertRejected(
+                ErrorCode.RECOVERY_UNAVAILABLE,
+                () -> backups.restore("Notes", Instant.now(), "Never"));
+        assertRejected(
+                ErrorCode.INVALID_ARGUMENT,
+                () ->
+                        backups.create(
+                                CreateBackupRequest.newBuilder()
+                                        .addTables("Notes")
+                                        .setArchive("elsewhere")
+                                        .build()));
+        backups.restore(id, "Broken");
+        assertThatThrownBy(() -> backups.awaitRestore("Broken"))
+                .hasMessageContaining(object.getFileName() + " is corrupt");
+        await().atMost(TIMEOUT).until(() -> !client.listTables().contains("Broken"));
+
+        backups.delete(id);
+        assertRejected(ErrorCode.BACKUP_NOT_FOUND, () -> backups.describe(id));
+        await().atMost(TIMEOUT).until(() -> Files.notExists(object));
+    }
+
+    private static void transfer(AtomicBoolean isDone) {
+        for (int i = 0; !isDone.get(); i++) {
+            try {
+                client.transactWrite(
+                        TransactWrite.of()
+                                .update(
+                                        UpdateItem.in("Bank", key("account-" + i % ACCOUNTS, ""))
+                                                .add("n", AttributeValue.of(i)))
+                                .update(
+                                        UpdateItem.in(
+                                                        "Bank",
+                                                        key("account-" + (i + 7) % ACCOUNTS, ""))
+                                                .add("n", AttributeValue.of(-i))));
+            } catch (KvasirException e) {
+                assertThat(e.code()).isNotIn(ErrorCode.INVALID_ARGUMENT, ErrorCode.INTERNAL);
+            }
+        }
+    }
+
+    private static void reshape(int partitions, Runnable command) {
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(KvasirException.class)
+                .until(() -> {
+                    if (client.describeCluster().getPartitionsCount() == partitions) {
+                        return true;
+                    }
+                    command.run();
+                    return false;
+                });
+    }
+
+    private static void createWithRecovery(String table, TableIndex... indexes) {
+        client.createTable(table, KEYS, List.of(indexes));
+        backups.enableRecovery(table, 7);
+        await().atMost(TIMEOUT).until(() -> backups.describeRecovery(table).getWindowsCount() > 0);
+    }
+
+    private static List<Item> restored(KvasirClient in, String table) {
+        in.backups().awaitRestore(table);
+        return in.pages(Scan.of(table).strong()).items().toList();
+    }
+
+    private static void assertRejected(ErrorCode code, Runnable call) {
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        KvasirException.class,
+                        e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(code));
+    }
+
+    private static KvasirClient connect(EphemeralCluster to) {
+        return KvasirClient.builder()
+                .endpoints(List.of(to.grpcEndpoint()))
+                .timeout(TIMEOUT)
+                .build();
+    }
+
+    private static void put(String table, Item item) {
+        client.put(PutItem.into(table, item));
+    }
+
+    private static Item key(String id, String line) {
+        return Item.of("id", AttributeValue.of(id)).with("line", AttributeValue.of("line" + line));
+    }
+
+    private static Item item(String id, String line, long n) {
+        return key(id, line).with("n", AttributeValue.of(n));
+    }
+}
