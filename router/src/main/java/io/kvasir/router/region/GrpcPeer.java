@@ -1,0 +1,194 @@
+package io.kvasir.router.region;
+
+import com.google.common.base.Throwables;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.MetadataUtils;
+import io.kvasir.jobs.region.Peer;
+import io.kvasir.jobs.region.Region;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.Errors;
+import io.kvasir.proto.internal.v1.PeerCuts;
+import io.kvasir.proto.internal.v1.PeerForwardRequest;
+import io.kvasir.proto.internal.v1.PeerForwardResponse;
+import io.kvasir.proto.internal.v1.PeerGossipRequest;
+import io.kvasir.proto.internal.v1.PeerJoinRequest;
+import io.kvasir.proto.internal.v1.PeerPage;
+import io.kvasir.proto.internal.v1.PeerReadRequest;
+import io.kvasir.proto.internal.v1.PeerReport;
+import io.kvasir.proto.internal.v1.RegionLinkGrpc;
+import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.router.auth.CredentialsFile;
+import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.rpc.CallResult;
+import io.kvasir.routing.rpc.UnaryCall;
+import io.kvasir.runtime.settings.SettingsException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// A client of another region's routers. It starts at a random one, and moves on when that fails.
+final class GrpcPeer implements Peer, AutoCloseable {
+    /// Longer than the peer's own timeout, so that its error arrives.
+    private static final Duration TIMEOUT = Region.TIMEOUT.plusSeconds(5);
+
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final String name;
+    private final Optional<TlsMaterial> tls;
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final AtomicInteger current;
+    private volatile long reconnectedNanos = System.nanoTime();
+
+    GrpcPeer(RegionsFile.Entry region) {
+        Metadata headers = new Metadata();
+        region.credentials().ifPresent(file -> headers.put(AUTHORIZATION, authorization(file)));
+        name = region.name();
+        tls = region.tls().map(TlsMaterial::load);
+        for (String router : region.routers()) {
+            channels.add(
+                    RoutingCore.channel(
+                                    router,
+                                    tls.map(TlsMaterial::credentials)
+                                            .orElse(TlsMaterial.PLAIN_TEXT))
+                            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                            .build());
+        }
+        current = new AtomicInteger(ThreadLocalRandom.current().nextInt(channels.size()));
+    }
+
+    private static String authorization(Path file) {
+        Map<String, String> keys = CredentialsFile.read(file);
+        if (keys.size() > 1) {
+            throw new SettingsException(
+                    "credentials file "
+                            + file
+                            + " has "
+                            + keys.size()
+                            + " access keys; a region takes one");
+        }
+        Map.Entry<String, String> key = keys.entrySet().iterator().next();
+        return "Basic "
+                + Base64.getEncoder()
+                        .encodeToString(
+                                (key.getKey() + ":" + key.getValue())
+                                        .getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public PeerReport join(PeerJoinRequest request) {
+        return call(RegionLinkGrpc.getJoinMethod(), request, true);
+    }
+
+    @Override
+    public PeerReport gossip(PeerGossipRequest request) {
+        return call(RegionLinkGrpc.getGossipMethod(), request, request.getLeave());
+    }
+
+    @Override
+    public PeerCuts cut(PeerReadRequest request) {
+        return call(RegionLinkGrpc.getCutMethod(), request, false);
+    }
+
+    @Override
+    public PeerPage scan(PeerReadRequest request) {
+        return call(RegionLinkGrpc.getScanMethod(), request, false);
+    }
+
+    @Override
+    public PeerPage readLog(PeerReadRequest request) {
+        return call(RegionLinkGrpc.getReadLogMethod(), request, false);
+    }
+
+    PeerForwardResponse forward(PeerForwardRequest request) {
+        return call(RegionLinkGrpc.getForwardMethod(), request, true);
+    }
+
+    private <Q, R> R call(MethodDescriptor<Q, R> method, Q request, boolean hasEffect) {
+        Deadline deadline = Deadline.after(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        for (int attempt = 1; ; attempt++) {
+            int router = current.get();
+            CallResult<R> result =
+                    DataPlane.await(
+                            UnaryCall.send(channels.get(router), method, request, deadline));
+            if (result instanceof CallResult.Answered<R>(R reply)) {
+                return reply;
+            }
+            CallResult.Failed<R> failed = (CallResult.Failed<R>) result;
+            RequestFailedException failure = failure(failed, hasEffect);
+            if (failure.code() == ErrorCode.UNAVAILABLE
+                    || failure.code() == ErrorCode.DEADLINE_EXCEEDED
+                    || failure.code() == ErrorCode.OUTCOME_UNKNOWN
+                    || failed.isUnimplemented()) {
+                current.compareAndSet(router, (router + 1) % channels.size());
+                reconnect();
+            }
+            if (failed.sent() || deadline.isExpired() || attempt == channels.size()) {
+                throw failure;
+            }
+        }
+    }
+
+    /// After a long outage, gRPC would wait up to two minutes before it connects again.
+    private void reconnect() {
+        long now = System.nanoTime();
+        if (now - reconnectedNanos > RECONNECT_NANOS) {
+            reconnectedNanos = now;
+            channels.forEach(ManagedChannel::resetConnectBackoff);
+        }
+    }
+
+    private RequestFailedException failure(CallResult.Failed<?> failed, boolean hasEffect) {
+        if (failed.isUnimplemented()) {
+            return new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "region "
+                            + name
+                            + " does not support global tables; upgrade it, and check that the regions file names its routers");
+        }
+        RequestFailure failure = Errors.fromStatus(failed.status()).orElse(null);
+        if (failure == null) {
+            return new RequestFailedException(
+                    hasEffect && failed.sent() ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.UNAVAILABLE,
+                    "region "
+                            + name
+                            + " is unreachable: "
+                            + Objects.requireNonNullElse(
+                                    Throwables.getRootCause(failed.status()).getMessage(),
+                                    "the connection was closed"));
+        }
+        // The link's credentials are at fault, not those of this router's client.
+        return failure.code() == ErrorCode.UNAUTHENTICATED
+                        || failure.code() == ErrorCode.PERMISSION_DENIED
+                ? new RequestFailedException(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "region "
+                                + name
+                                + " rejects the credentials of the regions file: "
+                                + failure.message())
+                : new RequestFailedException(
+                        failure.code(), "region " + name + ": " + failure.message());
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        tls.ifPresent(TlsMaterial::close);
+    }
+}

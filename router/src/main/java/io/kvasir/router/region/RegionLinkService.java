@@ -1,0 +1,98 @@
+package io.kvasir.router.region;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Context;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.kvasir.jobs.region.LocalPeer;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailure;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.Errors;
+import io.kvasir.proto.internal.v1.PeerCuts;
+import io.kvasir.proto.internal.v1.PeerForwardRequest;
+import io.kvasir.proto.internal.v1.PeerForwardResponse;
+import io.kvasir.proto.internal.v1.PeerGossipRequest;
+import io.kvasir.proto.internal.v1.PeerJoinRequest;
+import io.kvasir.proto.internal.v1.PeerPage;
+import io.kvasir.proto.internal.v1.PeerReadRequest;
+import io.kvasir.proto.internal.v1.PeerReport;
+import io.kvasir.proto.internal.v1.RegionLinkGrpc;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The `RegionLink` service. It bypasses the request limit and the latency metrics, which its long
+/// polls would distort.
+final class RegionLinkService extends RegionLinkGrpc.RegionLinkImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(RegionLinkService.class);
+
+    private final LocalPeer local;
+    private final BiFunction<TableName, byte[], byte[]> forwarded;
+
+    RegionLinkService(LocalPeer local, BiFunction<TableName, byte[], byte[]> forwarded) {
+        this.local = local;
+        this.forwarded = forwarded;
+    }
+
+    @Override
+    public void join(PeerJoinRequest request, StreamObserver<PeerReport> observer) {
+        respond(observer, () -> local.join(request));
+    }
+
+    @Override
+    public void gossip(PeerGossipRequest request, StreamObserver<PeerReport> observer) {
+        respond(observer, () -> local.gossip(request));
+    }
+
+    @Override
+    public void cut(PeerReadRequest request, StreamObserver<PeerCuts> observer) {
+        respond(observer, () -> local.cut(request));
+    }
+
+    @Override
+    public void scan(PeerReadRequest request, StreamObserver<PeerPage> observer) {
+        respond(observer, () -> local.scan(request));
+    }
+
+    @Override
+    public void readLog(PeerReadRequest request, StreamObserver<PeerPage> observer) {
+        respond(observer, () -> local.readLog(request));
+    }
+
+    @Override
+    public void forward(PeerForwardRequest request, StreamObserver<PeerForwardResponse> observer) {
+        respond(
+                observer,
+                () -> {
+                    local.requirePeer(request.getRoute());
+                    byte[] response =
+                            forwarded.apply(
+                                    new TableName(request.getRoute().getTable()),
+                                    request.getRequest().toByteArray());
+                    return PeerForwardResponse.newBuilder()
+                            .setResponse(ByteString.copyFrom(response))
+                            .build();
+                });
+    }
+
+    private static <R> void respond(StreamObserver<R> observer, Supplier<R> work) {
+        if (observer instanceof ServerCallStreamObserver<R> call) {
+            // Without a handler, responding to a canceled call would throw.
+            call.setOnCancelHandler(() -> {});
+        }
+        try {
+            // A peer that disconnects must not cancel calls to nodes, which would count as their
+            // failure.
+            Context.ROOT.run(() -> observer.onNext(work.get()));
+            observer.onCompleted();
+        } catch (RuntimeException e) {
+            RequestFailure failure = Errors.of(e);
+            if (failure.code() == ErrorCode.INTERNAL) {
+                LOG.error("A call from another region failed", e);
+            }
+            observer.onError(Errors.toStatus(failure));
+        }
+    }
+}
