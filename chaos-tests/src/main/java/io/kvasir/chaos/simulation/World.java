@@ -133,6 +133,18 @@ public enum World {
             return new Played(run.traceHash(), verdicts);
         }
     },
+    /// A multi-active table in three regions that are cut off, join and leave.
+    REGIONS {
+        @Override
+        Played play(Seed seed) {
+            RegionRun run = new RegionRun(seed);
+            Verdict verdict = run.play();
+            SequencedMap<String, Verdict> verdicts = going(run.faults());
+            verdicts.put("convergence", verdict);
+            return new Played(run.traceHash(), verdicts);
+        }
+    },
+
     /// Coordinators and recoveries of transactions, any of which may die.
     TRANSACTIONS {
         @Override

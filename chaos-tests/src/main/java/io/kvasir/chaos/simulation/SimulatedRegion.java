@@ -1,0 +1,308 @@
+package io.kvasir.chaos.simulation;
+
+import io.kvasir.jobs.region.GlobalTables;
+import io.kvasir.jobs.region.ReplicaTables;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.table.ExpiryStatus;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableChange;
+import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.TableSettings;
+import io.kvasir.model.table.managed.Replication;
+import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.bulk.LogTrims;
+import io.kvasir.node.partition.bulk.Tombstones;
+import io.kvasir.node.proposer.ProposerClock;
+import io.kvasir.node.proposer.SystemCommand;
+import io.kvasir.node.replica.Replica;
+import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.service.StorageService;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader.Direction;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.TableSettingsCodec;
+import io.kvasir.proto.internal.v1.WriteMode;
+import io.kvasir.proto.v1.CreateTableRequest;
+import io.kvasir.proto.v1.TableReplica;
+import io.kvasir.proto.v1.UpdateTableRequest;
+import io.kvasir.testkit.simulation.ClusterOptions;
+import io.kvasir.testkit.simulation.Simulation;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/// A region with one storage node and a minimal control plane for one table, whose rules reach the
+/// partitions one by one.
+final class SimulatedRegion extends ClusterRun implements ReplicaTables {
+    static final TableName TABLE = new TableName("global");
+    static final String TTL_ATTRIBUTE = "until";
+
+    private static final int SPLITS_MAX = 8;
+    private static final int SKEW_MS_MAX = 2_000;
+    private static final int LOG_RETENTION_SECONDS = 8;
+
+    final String name;
+
+    private final RegionRun run;
+    private final SimulatedMerges merges;
+    private final AtomicLong skewMs;
+    private Optional<Table> table = Optional.empty();
+    private Optional<Table> cached = Optional.empty();
+
+    SimulatedRegion(String name, Simulation simulation, RegionRun run) {
+        AtomicLong skewMs = new AtomicLong();
+        LongSupplier millis = () -> simulation.clock().instant().toEpochMilli() + skewMs.get();
+        super(
+                new SimulatedNodes(
+                        simulation,
+                        ClusterOptions.DEFAULT.calm(),
+                        true,
+                        _ ->
+                                new ProposerClock(
+                                        simulation::nanoTime,
+                                        millis,
+                                        () -> millis.getAsLong() / 1000),
+                        name),
+                simulation.random("region " + name),
+                SPLITS_MAX);
+        this.name = name;
+        this.run = run;
+        this.skewMs = skewMs;
+        this.merges = new SimulatedMerges(nodes);
+    }
+
+    Instant now() {
+        return nodes.simulation.clock().instant().plusMillis(skewMs.get());
+    }
+
+    Optional<Table> table() {
+        return table;
+    }
+
+    List<TableReplica> replicas() {
+        return table.map(GlobalTables::replicas).orElse(List.of());
+    }
+
+    @Override
+    public Optional<Table> describe(TableName wanted) {
+        run.interleave();
+        return table;
+    }
+
+    @Override
+    public Optional<Table> cached(TableName wanted) {
+        return cached;
+    }
+
+    Table create(Table.State state, TableSettings settings) {
+        KeyspaceId keyspace = KeyspaceId.ofCounter(run.nextId());
+        return store(
+                new Table(
+                        TABLE,
+                        keyspace.toString(),
+                        keyspace,
+                        KeySchema.of("key", KeyType.S),
+                        state,
+                        now(),
+                        TableChange.ofTimeToLive(TTL_ATTRIBUTE).appliedTo(settings),
+                        ExpiryStatus.ENABLED));
+    }
+
+    @Override
+    public Table create(CreateTableRequest definition, Replication replication) {
+        if (table.isPresent()) {
+            throw new RequestFailedException(ErrorCode.TABLE_ALREADY_EXISTS, "the table exists");
+        }
+        return store(
+                create(Table.State.CREATING, TableSettingsCodec.fromWire(definition.getSettings())),
+                replication);
+    }
+
+    @Override
+    public Table update(Table expected, UpdateTableRequest settings, Replication replication) {
+        Table stored = same(expected);
+        Optional<Replication> before = stored.managed().replication();
+        if (replication.revision() != before.map(Replication::revision).orElse(0L) + 1) {
+            throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, "another revision");
+        }
+        return store(
+                stored.with(TableSettingsCodec.fromWire(settings).appliedTo(stored.settings())),
+                replication.withAppliedRevision(
+                        before.map(Replication::appliedRevision).orElse(0L)));
+    }
+
+    @Override
+    public void open(Table expected) {
+        store(same(expected).in(Table.State.ACTIVE));
+    }
+
+    @Override
+    public void delete(Table expected) {
+        same(expected);
+        table = Optional.empty();
+        cached = table;
+    }
+
+    private Table same(Table expected) {
+        return describe(TABLE)
+                .filter(stored -> stored.id().equals(expected.id()))
+                .orElseThrow(() ->
+                        new RequestFailedException(ErrorCode.TABLE_NOT_FOUND, "another table"));
+    }
+
+    private Table store(Table changed, Replication replication) {
+        return store(changed.with(changed.managed().withReplication(replication)));
+    }
+
+    Table store(Table changed) {
+        table = Optional.of(changed);
+        return changed;
+    }
+
+    /// Does the periodic work of the control plane and the node.
+    void maintain() {
+        merges.settle();
+        nodes.held(name).ifPresent(Replicas::sweepExpired);
+        cached = table;
+        table.ifPresent(this::maintain);
+    }
+
+    private void maintain(Table current) {
+        KeyspaceId keyspace = current.keyspace();
+        TableRules rules = rules(current);
+        boolean isApplied = merges.isWhole();
+        for (Replica leader : serving()) {
+            if (leader.state()
+                    .tables()
+                    .rules(keyspace)
+                    .filter(known -> known.version() == rules.version())
+                    .isEmpty()) {
+                isApplied = false;
+                if (!run.faultOneIn(4)) {
+                    proposeRules(leader, keyspace, rules);
+                }
+            }
+            long due = LogTrims.due(leader.state(), leader.store(), keyspace, now().toEpochMilli());
+            if (due != 0) {
+                var _ =
+                        leader.proposer()
+                                .submit(
+                                        SystemCommand.fence((state, _, _) ->
+                                                LogTrims.trim(state, keyspace, due)));
+            }
+            List<Bytes> keys = tombstones(leader, keyspace);
+            if (!keys.isEmpty()) {
+                var _ =
+                        leader.proposer()
+                                .submit((state, _, view) ->
+                                        run.keepsTombstones
+                                                ? Tombstones.sweep(state, keys, view)
+                                                : keys.stream()
+                                                        .<Mutation>map(Mutation.Delete::new)
+                                                        .toList());
+            }
+        }
+        if (isApplied) {
+            current.managed()
+                    .replication()
+                    .ifPresent(stored ->
+                            store(current, stored.withAppliedRevision(stored.revision())));
+        }
+    }
+
+    private static TableRules rules(Table table) {
+        var rules =
+                io.kvasir.proto.internal.v1.TableRules.newBuilder()
+                        .setVersion(
+                                1
+                                        + table.managed()
+                                                .replication()
+                                                .map(Replication::revision)
+                                                .orElse(0L));
+        rules.getExpiryBuilder().setAttribute(TTL_ATTRIBUTE).setSince(1);
+        if (table.managed().isReplicated()) {
+            Replication replication = table.managed().replication().orElseThrow();
+            rules.getLogBuilder().setRetentionSeconds(LOG_RETENTION_SECONDS);
+            rules.getRegionBuilder()
+                    .setOrigin(replication.origin())
+                    .setGeneration(replication.generation())
+                    .setSettled(replication.settled());
+            rules.setWriteMode(
+                    replication.readOnly()
+                            ? WriteMode.WRITE_MODE_READ_ONLY
+                            : WriteMode.WRITE_MODE_OPEN);
+        }
+        return TableRules.fromWire(rules.build());
+    }
+
+    private static List<Bytes> tombstones(Replica leader, KeyspaceId keyspace) {
+        List<Bytes> keys = new ArrayList<>();
+        KeyRange held = leader.state().range().intersection(GlobalKey.keyspaceRange(keyspace));
+        if (held != null) {
+            leader.store()
+                    .scan(
+                            Space.TOMBSTONE.range(held),
+                            Direction.FORWARD,
+                            Tier.DISK,
+                            (key, _) -> keys.add(key));
+        }
+        return keys;
+    }
+
+    /// Whether all keys are served, and the table has no tombstones.
+    boolean isSwept() {
+        return merges.isWhole()
+                && table.isPresent()
+                && serving().stream()
+                        .allMatch(leader -> tombstones(leader, table.get().keyspace()).isEmpty());
+    }
+
+    /// Splits, merges, restarts the node, or steps the clock.
+    void disturb() {
+        merges.note();
+        switch (random.nextInt(8)) {
+            case 0, 1, 2 ->
+                    table.ifPresent(current ->
+                            split(RegionHistory.key(current, random.nextInt(RegionHistory.KEYS))));
+            case 3, 4 -> merges.begin(random);
+            case 5 -> {
+                nodes.crash(name);
+                nodes.restart(name);
+            }
+            default -> skewMs.set(random.nextInt(-SKEW_MS_MAX, SKEW_MS_MAX));
+        }
+    }
+
+    @Override
+    List<Replica> serving() {
+        return merges.serving();
+    }
+
+    Replica holder(Bytes key) {
+        return leader(key).orElseThrow(() -> RegionRun.failure("no leader"));
+    }
+
+    StorageService service() {
+        return nodes.service(name).orElseThrow();
+    }
+
+    long deadlineNanos() {
+        return nodes.simulation.nanoTime() + SimulatedNodes.SOON.toNanos();
+    }
+
+    <T> T result(CompletableFuture<T> future) {
+        return nodes.simulation.await(future, SimulatedNodes.SOON);
+    }
+}
