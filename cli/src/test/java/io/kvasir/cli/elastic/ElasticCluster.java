@@ -36,6 +36,7 @@ import io.kvasir.router.app.RouterConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.tls.TlsConfig;
+import io.kvasir.runtime.trace.TracingConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -167,7 +168,8 @@ final class ElasticCluster implements AutoCloseable {
                                     NodeConfig.Timing.DEFAULT.electionMin(),
                                     NodeConfig.Timing.DEFAULT.electionMax()),
                             64 << 20,
-                            TlsConfig.OFF));
+                            TlsConfig.OFF,
+                            TracingConfig.OFF));
         }
     }
 

@@ -4,6 +4,7 @@ import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.tls.TlsConfig;
+import io.kvasir.runtime.trace.TracingConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,8 @@ public record NodeConfig(
         Memory memory,
         Timing timing,
         long copyBytesPerSecond,
-        TlsConfig tls) {
+        TlsConfig tls,
+        TracingConfig tracing) {
     private static final int CONTROL_PLANES_MAX = 16;
     private static final int STORAGE_PORT_DEFAULT = 7600;
     private static final int RAFT_PORT_DEFAULT = 7601;
@@ -115,6 +117,7 @@ public record NodeConfig(
                         settings.duration("election-timeout-min", Timing.DEFAULT.electionMin()),
                         settings.duration("election-timeout-max", Timing.DEFAULT.electionMax())),
                 settings.bytes("copy-rate", COPY_BYTES_PER_SECOND_DEFAULT),
-                TlsConfig.forMember(settings));
+                TlsConfig.forMember(settings),
+                TracingConfig.forNode(settings));
     }
 }

@@ -49,6 +49,8 @@ import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.tls.ServerTls;
 import io.kvasir.runtime.tls.TlsMode;
+import io.kvasir.runtime.trace.GrpcTracing;
+import io.kvasir.runtime.trace.Tracing;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -408,12 +410,13 @@ public final class StorageNode implements AutoCloseable {
                         indexes,
                         System::nanoTime,
                         network::here);
+        var tracing = Tracing.start(config.tracing(), "node", config.id().value()).map(parts::add);
         return RpcServer.start(
                 network,
                 config.bind(),
                 port(folder, STORAGE_PORT, config.storagePort()),
                 List.of(storage, transfers, inspection),
-                List.of(),
+                List.copyOf(GrpcTracing.of(tracing)),
                 StorageService.NEVER_BLOCKING,
                 Duration.ZERO,
                 tls.grpc());

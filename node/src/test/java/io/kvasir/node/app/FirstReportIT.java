@@ -12,6 +12,7 @@ import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.tls.TlsConfig;
+import io.kvasir.runtime.trace.TracingConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -83,6 +84,7 @@ class FirstReportIT {
                         NodeConfig.Timing.DEFAULT.electionMin(),
                         NodeConfig.Timing.DEFAULT.electionMax()),
                 NodeConfig.COPY_BYTES_PER_SECOND_DEFAULT,
-                TlsConfig.OFF);
+                TlsConfig.OFF,
+                TracingConfig.OFF);
     }
 }

@@ -34,6 +34,7 @@ import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.tls.TlsConfig;
+import io.kvasir.runtime.trace.TracingConfig;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -116,7 +117,8 @@ final class TestNodes implements AutoCloseable {
                                 electionMin,
                                 electionMin.multipliedBy(2)),
                         NodeConfig.COPY_BYTES_PER_SECOND_DEFAULT,
-                        TlsConfig.OFF);
+                        TlsConfig.OFF,
+                        TracingConfig.OFF);
         StorageNode node =
                 StorageNode.start(
                         config,
