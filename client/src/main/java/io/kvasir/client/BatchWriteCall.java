@@ -3,6 +3,7 @@ package io.kvasir.client;
 import io.grpc.Deadline;
 import io.kvasir.client.transport.Retries;
 import io.kvasir.client.transport.Retries.Kind;
+import io.kvasir.client.transport.Route;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -53,6 +54,7 @@ final class BatchWriteCall {
     private final BatchWrite request;
     private final Deadline deadline;
     private final Kind kind;
+    private final Route route = new Route();
     private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
     private final List<BatchWriteResult.Unprocessed> unprocessed = new ArrayList<>();
     private final CompletableFuture<BatchWriteResult> result = new CompletableFuture<>();
@@ -96,6 +98,7 @@ final class BatchWriteCall {
                                 wire.build(),
                                 kind,
                                 deadline,
+                                route,
                                 () -> outcomeUnknown.set(true))
                         .whenComplete((reply, thrown) -> {
                             try {
@@ -136,6 +139,9 @@ final class BatchWriteCall {
             }
         }
         waiting.addAll(again);
+        if (again.stream().anyMatch(Pending::mayHaveHadEffect)) {
+            route.pin();
+        }
         if (again.isEmpty()) {
             next();
         } else if (!retries.later(failures, deadline, this::next)) {

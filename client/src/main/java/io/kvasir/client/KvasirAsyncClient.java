@@ -408,9 +408,10 @@ public final class KvasirAsyncClient {
     }
 
     private Kind kind(Optional<String> clientRequestToken) {
-        return config.tokens() || clientRequestToken.isPresent()
-                ? Kind.REPEATABLE_WRITE
-                : Kind.WRITE;
+        if (clientRequestToken.isPresent()) {
+            return Kind.WRITE_WITH_OWN_TOKEN;
+        }
+        return config.tokens() ? Kind.REPEATABLE_WRITE : Kind.WRITE;
     }
 
     private Deadline deadline(Optional<Duration> timeout) {

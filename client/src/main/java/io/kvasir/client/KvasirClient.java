@@ -5,6 +5,7 @@ import io.kvasir.client.transport.Connector;
 import io.kvasir.client.transport.Credentials;
 import io.kvasir.client.transport.DirectTransport;
 import io.kvasir.client.transport.Endpoints;
+import io.kvasir.client.transport.Failover;
 import io.kvasir.client.transport.InvalidatingTransport;
 import io.kvasir.client.transport.PortCheckingTransport;
 import io.kvasir.client.transport.Retries;
@@ -114,7 +115,8 @@ public final class KvasirClient implements AutoCloseable {
 
     /// Returns a builder with default settings.
     public static Builder builder() {
-        return new Builder(ClientConfig.DEFAULT, Connector.Settings.PLAIN);
+        return new Builder(
+                ClientConfig.DEFAULT, Connector.Settings.PLAIN, List.of(), Duration.ofSeconds(3));
     }
 
     /// Creates a client over a given transport, for tests.
@@ -130,6 +132,12 @@ public final class KvasirClient implements AutoCloseable {
     /// Returns the statistics of this client's [cache][Builder#cache]; all zero if it has none.
     public CacheStatistics cacheStatistics() {
         return cache.map(ClientCache::statistics).orElse(CacheStatistics.NONE);
+    }
+
+    /// Returns the region that serves item requests: 0 for the client's own, or the position of a
+    /// [failover region][Builder#failover], from 1.
+    public int activeRegion() {
+        return transport instanceof Failover regions ? regions.activeRegion() : 0;
     }
 
     /// Returns a view of a table whose items map to records of one type.
@@ -486,33 +494,45 @@ public final class KvasirClient implements AutoCloseable {
     public static final class Builder {
         private final ClientConfig config;
         private final Connector.Settings security;
+        private final List<Builder> otherRegions;
+        private final Duration failoverAfter;
 
-        private Builder(ClientConfig config, Connector.Settings security) {
+        private Builder(
+                ClientConfig config,
+                Connector.Settings security,
+                List<Builder> otherRegions,
+                Duration failoverAfter) {
             this.config = config;
             this.security = security;
+            this.otherRegions = otherRegions;
+            this.failoverAfter = failoverAfter;
+        }
+
+        private Builder with(ClientConfig newConfig, Connector.Settings newSecurity) {
+            return new Builder(newConfig, newSecurity, otherRegions, failoverAfter);
         }
 
         /// Sets the `host:port` of one or more routers. Requests are distributed round-robin,
         /// skipping routers that do not respond.
         public Builder endpoints(List<String> endpoints) {
-            return new Builder(config.withEndpoints(endpoints), security);
+            return with(config.withEndpoints(endpoints), security);
         }
 
         /// Sets the timeout, including retries, of requests that have none of their own; 10 s by
         /// default.
         public Builder timeout(Duration timeout) {
-            return new Builder(config.withTimeout(timeout), security);
+            return with(config.withTimeout(timeout), security);
         }
 
         /// Sets the retry backoff, which doubles from `min` to `max`; 10 ms and 1 s by default.
         public Builder retryPauses(Duration min, Duration max) {
-            return new Builder(config.withPauses(min, max), security);
+            return with(config.withPauses(min, max), security);
         }
 
         /// Disables automatic idempotency tokens. The cluster stores less, but a write whose
         /// response is lost fails with [OutcomeUnknownException], unless it has a token of its own.
         public Builder withoutTokens() {
-            return new Builder(config.withoutTokens(), security);
+            return with(config.withoutTokens(), security);
         }
 
         /// Enables direct mode: the client loads the partition map from the endpoints (routers or
@@ -522,7 +542,7 @@ public final class KvasirClient implements AutoCloseable {
         /// With TLS, the endpoints must be control planes, and the client needs a
         /// [certificate][#certificate]. Policies do not apply: it can access all data.
         public Builder direct() {
-            return new Builder(config.directly(), security);
+            return with(config.directly(), security);
         }
 
         /// Caches the results of eventually consistent gets, batch gets and queries in this
@@ -537,24 +557,24 @@ public final class KvasirClient implements AutoCloseable {
         /// @param stalenessMax the maximum age of a hit, from 100 ms to 5 s
         /// @throws IllegalArgumentException if an argument is out of range
         public Builder cache(long bytesMax, Duration stalenessMax) {
-            return new Builder(config.withCache(bytesMax, stalenessMax), security);
+            return with(config.withCache(bytesMax, stalenessMax), security);
         }
 
         /// Enables TLS, and trusts the JVM's certificate authorities.
         public Builder tls() {
-            return new Builder(config, security.withAuthority(Optional.empty()));
+            return with(config, security.withAuthority(Optional.empty()));
         }
 
         /// Enables TLS, and trusts only the authorities in a PEM file, which is reloaded every 10
         /// s. A server's certificate must name the host of its endpoint.
         public Builder tls(Path authority) {
-            return new Builder(config, security.withAuthority(Optional.of(authority)));
+            return with(config, security.withAuthority(Optional.of(authority)));
         }
 
         /// Enables TLS with a client certificate, which [direct mode][#direct] requires. Both PEM
         /// files are reloaded every 10 s.
         public Builder certificate(Path certificate, Path key) {
-            return new Builder(config, security.withCertificate(certificate, key));
+            return with(config, security.withCertificate(certificate, key));
         }
 
         /// Authenticates to routers as a user. Requires TLS.
@@ -565,25 +585,70 @@ public final class KvasirClient implements AutoCloseable {
         ///
         /// @throws InvalidArgumentException if an argument is empty, or the ID contains a colon
         public Builder credentials(String accessKeyId, String secretAccessKey) {
-            return new Builder(
+            return with(
                     config,
                     security.withCredentials(new Credentials(accessKeyId, secretAccessKey)));
+        }
+
+        /// Adds a region that serves item requests while the earlier ones are down. All tables that
+        /// the client uses must have a replica there, which may lack the latest writes.
+        ///
+        /// A write that may have had an effect is never repeated in another region. Writes with the
+        /// application's own token, streams, consumer groups and administration never fail over.
+        ///
+        /// @param region its endpoints, TLS settings and credentials, of which it inherits none
+        public Builder failover(Builder region) {
+            List<Builder> others = new ArrayList<>(otherRegions);
+            others.add(region);
+            others.addAll(region.otherRegions);
+            return new Builder(config, security, List.copyOf(others), failoverAfter);
+        }
+
+        /// Sets how long a region must serve no request before the client [fails over][#failover];
+        /// 3 s by default, which outlasts a leader election.
+        ///
+        /// @throws IllegalArgumentException unless it is from 100 ms to 1 hour
+        public Builder failoverAfter(Duration outage) {
+            if (outage.compareTo(Duration.ofMillis(100)) < 0
+                    || outage.compareTo(Duration.ofHours(1)) > 0) {
+                throw new IllegalArgumentException(
+                        "failoverAfter is " + outage + "; it must be from 100 ms to 1 hour");
+            }
+            return new Builder(config, security, otherRegions, outage);
         }
 
         /// Creates the client, which the caller must close.
         ///
         /// @throws InvalidArgumentException if a TLS file is invalid, or credentials are set
-        ///   without TLS or in direct mode
+        ///   without TLS or in direct mode, or a cache is combined with failover
         public KvasirClient build() {
-            Endpoints.rejectUrls(config.endpoints());
+            if (!otherRegions.isEmpty() && config.cache().isPresent()) {
+                throw new InvalidArgumentException(
+                        "a cache cannot be combined with failover: its staleness bound holds within one region");
+            }
             RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
+            List<Transport> regions = new ArrayList<>();
+            try {
+                regions.add(open());
+                otherRegions.forEach(region -> regions.add(region.open()));
+                Transport transport =
+                        otherRegions.isEmpty()
+                                ? regions.getFirst()
+                                : new Failover(regions, failoverAfter, System::nanoTime);
+                return new KvasirClient(config, transport, random);
+            } catch (RuntimeException e) {
+                regions.forEach(Transport::close);
+                throw e;
+            }
+        }
+
+        private Transport open() {
+            Endpoints.rejectUrls(config.endpoints());
             Connector connector =
                     config.direct() ? Connector.direct(security) : Connector.toRouters(security);
             try {
-                Transport transport =
-                        new PortCheckingTransport(
-                                transport(connector), config.endpoints(), connector);
-                return new KvasirClient(config, transport, random);
+                return new PortCheckingTransport(
+                        transport(connector), config.endpoints(), connector);
             } catch (RuntimeException e) {
                 connector.close();
                 throw e;

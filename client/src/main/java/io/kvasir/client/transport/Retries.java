@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.routing.retry.Backoff;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.retry.RetryRules.Repeat;
@@ -43,17 +44,21 @@ public final class Retries {
         READ,
         /// An idempotent write: it has a client request token, or names the thing it creates.
         REPEATABLE_WRITE,
+        /// A write with the application's own token. It stays in the home region, because it may
+        /// repeat an earlier request that took effect there.
+        WRITE_WITH_OWN_TOKEN,
         WRITE
     }
 
     /// Completes with the response or a `RequestFailedException`.
     public <Q, R> CompletableFuture<R> call(
             MethodDescriptor<Q, R> method, Q request, Kind kind, Deadline deadline) {
-        return call(method, request, kind, deadline, () -> {});
+        return call(method, request, kind, deadline, new Route(), () -> {});
     }
 
     /// Sends a request whose response can report unprocessed parts.
     ///
+    /// @param route shared by the requests that retry those parts
     /// @param onUnknownOutcome called before retrying an attempt that may have had an effect: parts
     ///   that the response then reports as unprocessed may have been applied
     public <Q, R> CompletableFuture<R> call(
@@ -61,8 +66,10 @@ public final class Retries {
             Q request,
             Kind kind,
             Deadline deadline,
+            Route route,
             Runnable onUnknownOutcome) {
-        Request<Q, R> attempts = new Request<>(method, request, kind, deadline, onUnknownOutcome);
+        Request<Q, R> attempts =
+                new Request<>(method, request, kind, deadline, route, onUnknownOutcome);
         attempts.attempt();
         return attempts.reply;
     }
@@ -93,6 +100,7 @@ public final class Retries {
         private final Q request;
         private final Kind kind;
         private final Deadline deadline;
+        private final Route route;
         private final Runnable onUnknownOutcome;
         private final CompletableFuture<R> reply = new CompletableFuture<>();
         private int failures;
@@ -105,11 +113,13 @@ public final class Retries {
                 Q request,
                 Kind kind,
                 Deadline deadline,
+                Route route,
                 Runnable onUnknownOutcome) {
             this.method = method;
             this.request = request;
             this.kind = kind;
             this.deadline = deadline;
+            this.route = route;
             this.onUnknownOutcome = onUnknownOutcome;
         }
 
@@ -118,15 +128,27 @@ public final class Retries {
                 return; // The caller gave up.
             }
             var unused =
-                    transport
-                            .send(method, request, deadline)
-                            .whenComplete((result, bug) -> {
-                                if (bug != null) {
-                                    reply.completeExceptionally(bug);
-                                } else {
-                                    ended(result);
-                                }
-                            });
+                    send().whenComplete((result, bug) -> {
+                        if (bug != null) {
+                            reply.completeExceptionally(bug);
+                        } else {
+                            ended(result);
+                        }
+                    });
+        }
+
+        private CompletableFuture<CallResult<R>> send() {
+            if (transport instanceof Failover regions
+                    && kind != Kind.WRITE_WITH_OWN_TOKEN
+                    && DataGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+                boolean mayShorten = failures == 0 && kind != Kind.WRITE;
+                return route.next(regions)
+                        .send(
+                                method,
+                                request,
+                                mayShorten ? regions.firstAttempt(deadline) : deadline);
+            }
+            return transport.send(method, request, deadline);
         }
 
         private void ended(CallResult<R> result) {
@@ -154,6 +176,7 @@ public final class Retries {
             before = failure.code() == ErrorCode.DEADLINE_EXCEEDED ? before : failure;
             if (kind != Kind.READ && failure.code().effect() == ErrorCode.Effect.UNKNOWN) {
                 mayHaveHadEffect = true;
+                route.pin();
                 onUnknownOutcome.run();
             }
             if (!after(pause, this::attempt)) {
