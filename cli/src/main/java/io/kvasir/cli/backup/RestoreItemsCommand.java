@@ -3,7 +3,7 @@ package io.kvasir.cli.backup;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
-import io.kvasir.cli.json.TextInput;
+import io.kvasir.cli.item.TextInput;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.option.Output;

@@ -1,6 +1,5 @@
 package io.kvasir.cli.item;
 
-import io.kvasir.cli.json.TextInput;
 import io.kvasir.cli.option.CapacityOption;
 import io.kvasir.cli.option.Conditions;
 import io.kvasir.cli.option.Connection;

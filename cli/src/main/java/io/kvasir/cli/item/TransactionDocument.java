@@ -2,7 +2,6 @@ package io.kvasir.cli.item;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
-import io.kvasir.cli.json.TextInput;
 import io.kvasir.client.BatchGet;
 import io.kvasir.client.BatchWrite;
 import io.kvasir.client.DeleteItem;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.json;
+package io.kvasir.cli.item;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;

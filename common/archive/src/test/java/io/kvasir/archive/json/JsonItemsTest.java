@@ -1,4 +1,4 @@
-package io.kvasir.cli.json;
+package io.kvasir.archive.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
