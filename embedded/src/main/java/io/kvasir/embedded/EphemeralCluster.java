@@ -61,6 +61,7 @@ public final class EphemeralCluster implements AutoCloseable {
         private final Map<String, String> router =
                 new HashMap<>(Map.of("strong-index-reads", "true"));
         private String host = LOOPBACK;
+        private boolean consoleData;
         private Duration indexLag = Duration.ZERO;
 
         private Builder() {
@@ -85,6 +86,12 @@ public final class EphemeralCluster implements AutoCloseable {
         /// default it is a directory that is deleted with the data.
         public Builder archive(String location) {
             router.put("archives", "local=" + location);
+            return this;
+        }
+
+        /// Lets the web console read and change data, without a login.
+        public Builder consoleData() {
+            consoleData = true;
             return this;
         }
 
@@ -155,7 +162,7 @@ public final class EphemeralCluster implements AutoCloseable {
         CompletableFuture<Void> library =
                 CompletableFuture.runAsync(NativeLibrary::load, OWN_THREAD);
         parts.add(() -> library.exceptionally(_ -> null).join());
-        ControlPlane control = parts.add(ControlPlane.start(controlPlane(directory)));
+        ControlPlane control = parts.add(ControlPlane.start(controlPlane(directory, options)));
         NodeConfig nodeConfig = node(directory, control);
         StorageNode.Hooks hooks = StorageNode.Hooks.withIndexLag(options.indexLag);
         CompletableFuture<StorageNode> starting =
@@ -177,15 +184,22 @@ public final class EphemeralCluster implements AutoCloseable {
                         Integer.parseInt(console.substring(console.lastIndexOf(':') + 1)));
     }
 
-    private static ControlPlaneConfig controlPlane(Path directory) {
+    private static ControlPlaneConfig controlPlane(Path directory, Builder options) {
         return ControlPlaneConfig.from(
                 settings(
                         Map.of(
-                                "data", directory.resolve("control-plane").toString(),
-                                "grpc-port", "0",
-                                "raft-port", "0",
-                                "http-port", "0",
-                                "replication-factor", "1")));
+                                "data",
+                                directory.resolve("control-plane").toString(),
+                                "grpc-port",
+                                "0",
+                                "raft-port",
+                                "0",
+                                "http-port",
+                                "0",
+                                "console-data",
+                                Boolean.toString(options.consoleData),
+                                "replication-factor",
+                                "1")));
     }
 
     /// Startup and most table changes take a few heartbeats, so their interval is short.

@@ -249,7 +249,10 @@ public final class DevCommand implements Callable<Integer> {
         LibraryLogs.join();
         ProcessEnd.watchThreads();
         EphemeralCluster.Builder options =
-                EphemeralCluster.builder().host(host).ports(grpcPort, httpPort, dynamodbPort);
+                EphemeralCluster.builder()
+                        .consoleData()
+                        .host(host)
+                        .ports(grpcPort, httpPort, dynamodbPort);
         lag.ifPresent(options::indexLag);
         trial.archive().ifPresent(options::archive);
         EphemeralCluster cluster = options.start();

@@ -1,6 +1,7 @@
 package io.kvasir.cli.local;
 
 import io.kvasir.archive.store.Archives;
+import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.cli.option.ArchiveLocation;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
@@ -106,6 +107,7 @@ public final class TrialOptions {
         archive().ifPresent(all.first()::useArchive);
         for (LocalCluster cluster : all.clusters().values()) {
             cluster.addArchive();
+            cluster.setUnlessPresent(Role.CONTROL_PLANE, "console-data", "true");
         }
         return all;
     }
