@@ -176,6 +176,10 @@ public final class BackupCommand {
                         .print(
                                 (backups.isEmpty() ? "" : "\n")
                                         + RecoveryOutput.windows(tables).rendered(0));
+                tables.stream()
+                        .map(RecoveryStatus::getError)
+                        .filter(error -> !error.isEmpty())
+                        .forEach(screen::warn);
             } else if (backups.isEmpty()) {
                 screen.err().println(onlyRecovery ? "no restorable times" : "no backups");
             }

@@ -31,7 +31,7 @@ record RestorePlan(
         SortedSet<String> missing = new TreeSet<>();
         Set<String> deletedIds = new HashSet<>();
         for (Backup backup : backups) {
-            // A backup with a corrupt manifest has no table.
+            // Entries with a corrupt manifest have no table name.
             String table = backup.getTable().getName();
             missing.add(table.isEmpty() ? "the table of backup " + backup.getId() : table);
             if (backup.getState() == Backup.State.AVAILABLE && backup.getTimeMs() <= timeMs) {
@@ -42,6 +42,10 @@ record RestorePlan(
             }
         }
         for (RecoveryStatus table : recoverable) {
+            if (table.getTable().isEmpty()) {
+                missing.add("the table with the ID " + table.getTableId());
+                continue;
+            }
             missing.add(table.getTable());
             table.getWindowsList().stream()
                     .filter(window -> window.getFromMs() <= timeMs)
