@@ -25,6 +25,7 @@ import io.kvasir.cli.tour.TourCommand;
 import io.kvasir.cli.transfer.ExportCommand;
 import io.kvasir.cli.transfer.ImportCommand;
 import io.kvasir.cli.user.UserCommand;
+import io.kvasir.runtime.diagnostics.ProcessRecord;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -40,7 +41,7 @@ import picocli.CommandLine.HelpCommand;
         name = Kvasir.NAME,
         description = "A self-hosted, horizontally scalable key-value and document store.",
         mixinStandardHelpOptions = true,
-        version = "Kvasir 0.3.0-SNAPSHOT",
+        version = "Kvasir " + ProcessRecord.VERSION,
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {

@@ -144,6 +144,13 @@ public final class Connection {
         return client(destination, timeout);
     }
 
+    /// Opens a client of one router of the same cluster, with the same TLS settings and
+    /// credentials.
+    public KvasirClient openAt(String endpoint, Duration timeout) {
+        ClientSecurity security = destination(System.getenv(), Contexts::ofUser).security();
+        return client(new Destination(List.of(endpoint), security), timeout);
+    }
+
     private static KvasirClient client(Destination destination, Duration timeout) {
         // gRPC would log a stack trace for each attempt; the command reports the error once.
         GRPC_LOG.setLevel(Level.OFF);

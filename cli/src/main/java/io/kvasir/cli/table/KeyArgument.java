@@ -6,10 +6,10 @@ import io.kvasir.model.key.KeyType;
 import java.util.Locale;
 
 /// A parser of key attribute arguments: `name:type`, where the type is optional.
-final class KeyArgument {
+public final class KeyArgument {
     private KeyArgument() {}
 
-    static KeyAttribute parse(String word) {
+    public static KeyAttribute parse(String word) {
         int at = word.lastIndexOf(':');
         if (at < 0) {
             return new KeyAttribute(word, KeyType.S);
