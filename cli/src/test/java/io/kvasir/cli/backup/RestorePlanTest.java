@@ -1,0 +1,64 @@
+package io.kvasir.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.RecoveryStatus;
+import io.kvasir.proto.v1.RecoveryWindow;
+import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.proto.v1.Table;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RestorePlanTest {
+    private static final List<Backup> BACKUPS =
+            List.of(backup("Orders", 25), backup("Dropped", 12), backup("Late", 90));
+    private static final List<RecoveryStatus> RECOVERABLE =
+            List.of(
+                    recovery("Orders").addWindows(window(30, 40)).build(),
+                    recovery("Dropped").setDeleted(true).build());
+
+    private static Backup backup(String table, long timeMs) {
+        return Backup.newBuilder()
+                .setId("b" + timeMs)
+                .setState(Backup.State.AVAILABLE)
+                .setTimeMs(timeMs)
+                .setTable(Table.newBuilder().setName(table).setId(table))
+                .build();
+    }
+
+    private static RecoveryStatus.Builder recovery(String table) {
+        return RecoveryStatus.newBuilder()
+                .setTable(table)
+                .setTableId(table)
+                .addWindows(window(10, 20));
+    }
+
+    private static RecoveryWindow window(long fromMs, long toMs) {
+        return RecoveryWindow.newBuilder().setFromMs(fromMs).setToMs(toMs).build();
+    }
+
+    @Test
+    void takesTheNewestStatesAndRevivesNoDeletedTable() {
+        RestorePlan plan = RestorePlan.of(BACKUPS, RECOVERABLE, Long.MAX_VALUE);
+        assertThat(plan.sources().values())
+                .extracting(RestoreSource::getTimeMs)
+                .containsExactly(90L, 40L);
+        assertThat(plan.deleted()).containsExactly("Dropped");
+        assertThat(plan.isConsistent()).isFalse();
+    }
+
+    @Test
+    void takesNothingAfterTheTime() {
+        RestorePlan plan = RestorePlan.of(BACKUPS, RECOVERABLE, 15);
+        assertThat(plan.sources()).containsOnlyKeys("Orders", "Dropped");
+        assertThat(plan.missing()).containsExactly("Late");
+        assertThat(plan.isConsistent()).isTrue();
+    }
+
+    @Test
+    void usesABackupWithinAGap() {
+        assertThat(RestorePlan.of(BACKUPS, RECOVERABLE, 27).sources().get("Orders").getBackupId())
+                .isEqualTo("b25");
+    }
+}
