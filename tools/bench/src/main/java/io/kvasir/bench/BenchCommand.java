@@ -1,11 +1,14 @@
 package io.kvasir.bench;
 
 import io.kvasir.bench.compare.BackfillCommand;
+import io.kvasir.bench.compare.BackupBenchmark;
 import io.kvasir.bench.compare.CompareCommand;
 import io.kvasir.bench.compare.ExpiryCommand;
 import io.kvasir.bench.compare.GrowthCommand;
 import io.kvasir.bench.compare.HotKeyCommand;
 import io.kvasir.bench.compare.OverloadCommand;
+import io.kvasir.bench.compare.RecoveryBenchmark;
+import io.kvasir.bench.compare.ReplicationBenchmark;
 import io.kvasir.bench.compare.RunCommand;
 import io.kvasir.bench.cost.CostCommand;
 import picocli.CommandLine.Command;
@@ -25,6 +28,9 @@ import picocli.CommandLine.Command;
             CostCommand.class,
             ExpiryCommand.class,
             BackfillCommand.class,
+            BackupBenchmark.class,
+            RecoveryBenchmark.class,
+            ReplicationBenchmark.class,
             EchoServerCommand.class
         })
 public final class BenchCommand {}

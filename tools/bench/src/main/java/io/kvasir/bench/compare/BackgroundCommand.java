@@ -94,7 +94,7 @@ abstract class BackgroundCommand implements Callable<Integer> {
         return RandomGeneratorFactory.<SplittableGenerator>of("L64X128MixRandom").create();
     }
 
-    private static void require(String option, int value, int max) {
+    static void require(String option, int value, int max) {
         if (value < 1 || value > max) {
             throw new InvalidArgumentException(
                     "%s is %d; it must be 1 to %d".formatted(option, value, max));
