@@ -7,6 +7,7 @@ import io.kvasir.control.state.ManagedChanges;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.JobTable;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.ManagedState;
@@ -47,6 +48,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
         answer(
                 reply,
                 () -> {
+                    JobTable.requireOther(new TableName(request.getTable().getTable()));
                     ManagedState managed = ManagedCodec.fromWire(request.getManaged());
                     return waits.awaitManaged(
                             tables.create(request.getTable(), managed.fill().orElse(""), managed));
@@ -60,7 +62,8 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                 () -> {
                     var update =
                             new Command.UpdateTable(
-                                    new TableName(request.getUpdate().getTable()),
+                                    JobTable.requireOther(
+                                            new TableName(request.getUpdate().getTable())),
                                     TableSettingsCodec.fromWire(request.getUpdate()),
                                     clock.instant());
                     Table changed = tables.run(new Command.ChangeManaged(update, request));

@@ -15,6 +15,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.table.CacheBound;
+import io.kvasir.model.table.JobTable;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
@@ -135,7 +136,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                     request.getIndexChangesList()
                             .forEach(change -> requireProjectedOnce(change.getCreate()));
                     awaitLevel(RequiredLevel.of(request));
-                    TableName name = new TableName(request.getTable());
+                    TableName name = JobTable.requireOther(new TableName(request.getTable()));
                     TableChange change = TableSettingsCodec.fromWire(request);
                     requireValidTags(change.tagsPut());
                     Table updated = run(new Command.UpdateTable(name, change, clock.instant()));
@@ -177,12 +178,10 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
     public void deleteTable(DeleteTableRequest request, StreamObserver<TableResponse> reply) {
         Calls.answer(
                 reply,
-                () ->
-                        response(
-                                run(
-                                        new Command.DeleteTable(
-                                                new TableName(request.getTable()),
-                                                clock.instant()))));
+                () -> {
+                    TableName name = JobTable.requireOther(new TableName(request.getTable()));
+                    return response(run(new Command.DeleteTable(name, clock.instant())));
+                });
     }
 
     Table run(Command command) throws InterruptedException {
@@ -246,7 +245,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                 after.isEmpty() ? all : all.tailMap(new TableName(after), false);
         ListTablesResponse.Builder page = ListTablesResponse.newBuilder();
         for (TableEntry entry : rest.values()) {
-            if (entry.isDeleted()) {
+            if (entry.isDeleted() || entry.table().name().equals(JobTable.NAME)) {
                 continue;
             }
             if (page.getTablesCount() == limit) {

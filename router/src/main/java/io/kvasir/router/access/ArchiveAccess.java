@@ -153,7 +153,7 @@ public final class ArchiveAccess {
             // Resolving makes the table's partitions work, which a denied caller must not cause.
             guard.check(permission, live.allowing);
         }
-        return archived(permission, backups -> backups.points().resolve(from).getTable())
+        return archived(permission, backups -> backups.resolve(from, guard.lookup()).getTable())
                 .orElse(live);
     }
 

@@ -2,6 +2,8 @@ package io.kvasir.router.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.model.table.JobTable;
+import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.DeleteTableRequest;
@@ -36,6 +38,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                 "CreateTable",
                 observer,
                 caller -> {
+                    JobTable.requireOther(new TableName(request.getTable()));
                     if (request.getSettings().hasResourcePolicy()) {
                         validate(request.getSettings().getResourcePolicy());
                     }

@@ -1,5 +1,7 @@
 package io.kvasir.router.limit;
 
+import io.kvasir.model.table.JobTable;
+import io.kvasir.model.table.TableName;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.request.BatchGet;
@@ -20,9 +22,11 @@ import io.kvasir.routing.request.UpdateItem;
 import io.kvasir.routing.request.WriteReply;
 import io.kvasir.routing.transaction.TransactionOutcome;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// A data plane that checks each request's tables against the request limit.
+/// A data plane that checks each request's tables against the request limit, and rejects writes to
+/// the job table.
 record GuardedDataPlane(DataPlane data, RequestLimit limit) implements DataPlane {
     @Override
     public CompletableFuture<GetReply> get(GetItem request, Caller caller) {
@@ -31,17 +35,17 @@ record GuardedDataPlane(DataPlane data, RequestLimit limit) implements DataPlane
 
     @Override
     public CompletableFuture<WriteReply> put(PutItem request, Caller caller) {
-        return limit.admit(() -> Stream.of(request.table()), () -> data.put(request, caller));
+        return write(request.table(), () -> data.put(request, caller));
     }
 
     @Override
     public CompletableFuture<WriteReply> update(UpdateItem request, Caller caller) {
-        return limit.admit(() -> Stream.of(request.table()), () -> data.update(request, caller));
+        return write(request.table(), () -> data.update(request, caller));
     }
 
     @Override
     public CompletableFuture<WriteReply> delete(DeleteItem request, Caller caller) {
-        return limit.admit(() -> Stream.of(request.table()), () -> data.delete(request, caller));
+        return write(request.table(), () -> data.delete(request, caller));
     }
 
     @Override
@@ -63,7 +67,7 @@ record GuardedDataPlane(DataPlane data, RequestLimit limit) implements DataPlane
 
     @Override
     public CompletableFuture<BatchWriteReply> batchWrite(BatchWrite request, Caller caller) {
-        return limit.admit(
+        return write(
                 () -> request.entries().stream().map(BatchWrite.Entry::table),
                 () -> data.batchWrite(request, caller));
     }
@@ -71,7 +75,7 @@ record GuardedDataPlane(DataPlane data, RequestLimit limit) implements DataPlane
     @Override
     public CompletableFuture<TransactionOutcome> transactWrite(
             TransactWrite request, Caller caller) {
-        return limit.admit(
+        return write(
                 () -> request.actions().stream().map(TransactWrite.Action::table),
                 () -> data.transactWrite(request, caller));
     }
@@ -81,5 +85,19 @@ record GuardedDataPlane(DataPlane data, RequestLimit limit) implements DataPlane
         return limit.admit(
                 () -> request.items().stream().map(GetItem::table),
                 () -> data.transactGet(request, caller));
+    }
+
+    private <T> CompletableFuture<T> write(
+            TableName table, Supplier<CompletableFuture<T>> request) {
+        return table.equals(JobTable.NAME)
+                ? CompletableFuture.failedFuture(JobTable.readOnly())
+                : limit.admit(() -> Stream.of(table), request);
+    }
+
+    private <T> CompletableFuture<T> write(
+            Supplier<Stream<TableName>> tables, Supplier<CompletableFuture<T>> request) {
+        return tables.get().anyMatch(JobTable.NAME::equals)
+                ? CompletableFuture.failedFuture(JobTable.readOnly())
+                : limit.admit(tables, request);
     }
 }

@@ -90,9 +90,16 @@ class AuthorizationTest {
             PutResourcePolicy | PutResourcePolicy | @T | ResourceArn:'@T',Policy:'{}'
             GetResourcePolicy | GetResourcePolicy | @T | ResourceArn:'@T'
             DeleteResourcePolicy | DeleteResourcePolicy | @T | ResourceArn:'@T'
-            DescribeBackup | DescribeBackup | * | BackupArn:'@T/backup/1'
-            DescribeExport | DescribeExport | * | ExportArn:'@T/export/1'
-            DescribeImport | DescribeImport | * | ImportArn:'@T/import/1'
+            DescribeBackup | DescribeBackup | @T/backup/1 | BackupArn:'@T/backup/1'
+            DescribeExport | DescribeExport | @T/export/1 | ExportArn:'@T/export/1'
+            DescribeImport | DescribeImport | @T/import/1 | ImportArn:'@T/import/1'
+            CreateBackup | CreateBackup | @T | TableName:'tab',BackupName:'one'
+            DeleteBackup | DeleteBackup | @T/backup/1 | BackupArn:'@T/backup/1'
+            RestoreTableFromBackup | RestoreTableFromBackup | @T/backup/1 | BackupArn:'@T/backup/1',TargetTableName:'tab2'
+            RestoreTableToPointInTime | RestoreTableToPointInTime | @T | SourceTableArn:'@T',UseLatestRestorableTime:true,TargetTableName:'tab2'
+            ExportTableToPointInTime | ExportTableToPointInTime | @T | TableArn:'@T',S3Bucket:'main',S3Prefix:'ann'
+            ImportTable | ImportTable | @T2 | S3BucketSource:{S3Bucket:'main',S3KeyPrefix:'ann/'},InputFormat:'CSV',TableCreationParameters:{TableName:'tab2',KeySchema:[{AttributeName:'a',KeyType:'HASH'}],AttributeDefinitions:[]}
+            ListExports | ListExports | @T | TableArn:'@T'
             DescribeGlobalTable | DescribeGlobalTable | * | GlobalTableName:'tab'
             DescribeGlobalTableSettings | DescribeGlobalTableSettings | * | GlobalTableName:'tab'
             ListTables | ListTables | * |
@@ -106,6 +113,8 @@ class AuthorizationTest {
             """;
 
     private static final String EVERYTHING = "{Effect:'Allow',Action:'*',Resource:'*'}";
+    private static final String OTHER_END_OF_COPIES =
+            "{Effect:'Allow',Action:['dynamodb:PutItem','s3:*'],Resource:['@T2','arn:aws:s3:::main/ann/*']}";
     private static final String OWN_ITEMS =
             "'ForAllValues:StringEquals':{'dynamodb:LeadingKeys':'${aws:username}'}";
     private static final String GET = "TableName:'tab',Key:@K";
@@ -174,8 +183,27 @@ class AuthorizationTest {
         assertThat(table.asAnn(row.operation(), row.request()))
                 .contains(DENIED, "dynamodb:" + row.action());
 
-        table.grant(row.statement("Allow"));
+        table.grant(row.statement("Allow") + "," + OTHER_END_OF_COPIES);
         assertThat(table.asAnn(row.operation(), row.request())).doesNotContain(DENIED);
+    }
+
+    static Stream<Row> copies() {
+        return all().filter(row -> row.operation().matches("(Restore|Export|Import).*"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("copies")
+    void copyCannotGetRoundPoliciesOfSourceOrTarget(Row row) {
+        table.grant(row.statement("Allow"));
+        assertThat(table.asAnn(row.operation(), row.request())).contains(DENIED);
+        allowIf(OWN_ITEMS);
+        assertThat(table.asAnn(row.operation(), row.request())).contains(DENIED);
+        table.grant(EVERYTHING + ",{Effect:'Deny',Action:'dynamodb:GetItem',Resource:'@T'}");
+        assertThat(table.asAnn(row.operation(), row.request()).contains(DENIED))
+                .isEqualTo(!row.operation().startsWith("Import"));
+        table.grant(EVERYTHING + ",{Effect:'Deny',Action:'dynamodb:CreateTable',Resource:'@T2'}");
+        assertThat(table.asAnn(row.operation(), row.request()).contains(DENIED))
+                .isEqualTo(!row.operation().startsWith("Export"));
     }
 
     @Test
@@ -184,14 +212,14 @@ class AuthorizationTest {
         AccessControl control = table.control(cluster);
         RequestGuard root =
                 control.begin(
-                        new Origin("dynamodb", "CreateBackup", new Peer("127.0.0.1", true)),
+                        new Origin("dynamodb", "SearchVectors", new Peer("127.0.0.1", true)),
                         "root",
                         "NONE");
         Scan scan = new Scan(new TableName("tab"), PageOptions.DEFAULT);
         Caller unguarded = Caller.anonymous("Scan", Deadline.after(1, TimeUnit.MINUTES));
 
-        assertThatThrownBy(() -> OperationRules.check("CreateBackup", null, root))
-                .hasMessage("CreateBackup has no access rule");
+        assertThatThrownBy(() -> OperationRules.check("SearchVectors", null, root))
+                .hasMessage("SearchVectors has no access rule");
         assertThatThrownBy(
                         () -> DataPlane.await(AccessControl.guard(cluster).scan(scan, unguarded)))
                 .hasMessageStartingWith("PERMISSION_DENIED");

@@ -269,7 +269,8 @@ class DynamoDbEndpointTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"DynamoDB_20120810.CreateBackup", "DynamoDB_20120810.SearchVectors"})
+    @ValueSource(
+            strings = {"DynamoDB_20120810.CreateGlobalTable", "DynamoDB_20120810.SearchVectors"})
     void reportsUnsupportedOperation(String target) throws Exception {
         HttpResponse<String> reply =
                 send(

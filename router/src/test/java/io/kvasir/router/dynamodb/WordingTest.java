@@ -248,7 +248,7 @@ class WordingTest {
     }
 
     @Test
-    void pointInTimeRecoveryCanOnlyBeTurnedOff() {
+    void recoveryWithoutAnArchiveCanOnlyBeTurnedOff() {
         String update =
                 "{\"TableName\":\"tab\",\"PointInTimeRecoverySpecification\":"
                         + "{\"PointInTimeRecoveryEnabled\":%s}}";
@@ -256,7 +256,7 @@ class WordingTest {
                 .isEqualTo(call("DescribeContinuousBackups", "{\"TableName\":\"tab\"}"))
                 .contains("\"PointInTimeRecoveryStatus\":\"DISABLED\"");
         assertThat(call("UpdateContinuousBackups", update.formatted(true)))
-                .contains("Point-in-time recovery is not yet supported");
+                .contains("ContinuousBackupsUnavailableException", "set `archives`");
     }
 
     @ParameterizedTest

@@ -1,5 +1,8 @@
 package io.kvasir.sdk;
 
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
@@ -7,6 +10,8 @@ import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
+import software.amazon.awssdk.services.dynamodb.model.TableDescription;
+import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /// A factory of per-test tables with the keys `id` and `at`.
 final class TestTables {
@@ -28,11 +33,18 @@ final class TestTables {
         return name;
     }
 
-    private static AttributeDefinition defined(String name, ScalarAttributeType type) {
+    static TableDescription awaitActive(DynamoDbClient client, String name) {
+        return await().atMost(Duration.ofMinutes(2))
+                .until(
+                        () -> client.describeTable(request -> request.tableName(name)).table(),
+                        table -> table.tableStatus() == TableStatus.ACTIVE);
+    }
+
+    static AttributeDefinition defined(String name, ScalarAttributeType type) {
         return AttributeDefinition.builder().attributeName(name).attributeType(type).build();
     }
 
-    private static KeySchemaElement key(String name, KeyType type) {
+    static KeySchemaElement key(String name, KeyType type) {
         return KeySchemaElement.builder().attributeName(name).keyType(type).build();
     }
 }

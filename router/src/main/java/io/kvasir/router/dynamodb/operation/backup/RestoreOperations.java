@@ -86,7 +86,7 @@ public final class RestoreOperations {
                 ClusterCodec.fromWire(
                         request.has("BackupArn")
                                 ? calls.named(request, call).getTable()
-                                : calls.run(call, (backups, by) -> backups.points().resolve(source))
+                                : calls.run(call, (backups, by) -> backups.resolve(source, by))
                                         .getTable());
         RestoreTableRequest restore =
                 RestoreOverrides.of(request, archived)

@@ -9,6 +9,7 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.Index;
+import io.kvasir.model.table.JobTable;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
@@ -97,7 +98,15 @@ public final class CreateTableOperation implements BlockingOperation {
                 core.awaitTable(
                         call,
                         name,
-                        by -> core.tables().create(name, schema, indexes, settings, stream, by));
+                        by ->
+                                core.tables()
+                                        .create(
+                                                JobTable.requireOther(name),
+                                                schema,
+                                                indexes,
+                                                settings,
+                                                stream,
+                                                by));
         // The table may already be active, but DynamoDB always reports CREATING.
         Table shown = made.in(Table.State.CREATING);
         return JsonReply.object(reply ->
