@@ -41,7 +41,9 @@ class DynamoDbDocumentTest {
                                     null,
                                     new Jobs(new MemoryJobStore(), InstantSource.system()),
                                     Archives.NONE,
-                                    null)),
+                                    null),
+                            null,
+                            null),
                     TableArn.DEFAULT,
                     Duration.ofSeconds(1),
                     InstantSource.system());

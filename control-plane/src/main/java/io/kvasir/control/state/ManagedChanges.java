@@ -8,7 +8,6 @@ import io.kvasir.model.table.Table;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.model.table.managed.Recovery;
 import io.kvasir.model.table.managed.Replication;
-import io.kvasir.model.table.managed.StrongReplica;
 import io.kvasir.proto.ManagedCodec;
 import io.kvasir.proto.internal.v1.ManagedChange;
 import java.time.Instant;
@@ -83,8 +82,14 @@ public final class ManagedChanges {
         }
         Table table = entry.table();
         ManagedState now = table.managed();
-        if (table.settings().deletionProtection()
-                || now.strongReplicas().stream().anyMatch(StrongReplica::deletionProtection)) {
+        if (!now.strongReplicas().isEmpty()) {
+            // A caller who means one region would delete the items of all.
+            throw new InvalidArgumentException(
+                    "Table "
+                            + table.name()
+                            + " is a strongly consistent global table; remove its replicas first");
+        }
+        if (table.settings().deletionProtection()) {
             throw new InvalidArgumentException(
                     "Resource cannot be deleted as it is currently protected against deletion."
                             + " Disable deletion protection first.");

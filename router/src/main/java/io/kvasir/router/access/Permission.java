@@ -37,6 +37,7 @@ public record Permission(
                     "ConditionCheck",
                     "Describe",
                     "List",
+                    "Replicate",
                     "Watch");
 
     public static Permission dynamoDb(String action, Resource resource) {

@@ -61,9 +61,9 @@ public final class RequestGuard implements Guard {
         return new Caller(accessKeyId, origin.operation(), deadline, this);
     }
 
-    /// The checks for requests that read or write archives.
-    public ArchiveAccess archives() {
-        return new ArchiveAccess(this, control);
+    /// The checks for requests that copy whole tables.
+    public CopyAccess copies() {
+        return new CopyAccess(this, control);
     }
 
     /// Requires a permission that does not depend on items. Blocks if its table is not in the map.

@@ -9,10 +9,15 @@ import io.kvasir.jobs.backup.Backups;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.router.dynamodb.Features;
+import io.kvasir.router.dynamodb.Operations;
 import io.kvasir.router.grpc.BackupsService;
 import io.kvasir.router.grpc.CallDispatcher;
+import io.kvasir.router.grpc.RegionsService;
+import io.kvasir.router.region.MultiRegion;
+import io.kvasir.router.strong.StrongTables;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.TableAdmin;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.settings.SettingsException;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -25,6 +30,10 @@ final class JobServices {
     private final Archives archives;
     private final Backups backups;
     private final Transfers transfers;
+    private final MultiRegion regions;
+    private final StrongTables strong;
+    private final TableAdmin tables;
+    private final String region;
 
     /// Starts the jobs. `parts` receives what must be closed.
     ///
@@ -42,18 +51,31 @@ final class JobServices {
         } catch (InvalidArgumentException e) {
             throw new SettingsException(String.valueOf(e.getMessage()));
         }
-        JobRunner runner = parts.add(new JobRunner(jobs));
+        JobRunner runner = new JobRunner(jobs);
         backups.start(runner, registry);
         transfers = new Transfers(core, jobs, archives, backups.points());
         transfers.register(runner);
-        runner.start();
+        tables = core.tables();
+        region = config.dynamodb().region();
+        strong = new StrongTables(core);
+        regions =
+                parts.add(
+                        new MultiRegion(
+                                region, config.jobs().regions(), core, jobs, runner, registry));
+        // Closed first, so that no job outlives what it uses.
+        parts.add(runner).start();
     }
 
-    Stream<BindableService> grpc(CallDispatcher dispatcher) {
-        return Stream.of(new BackupsService(backups, dispatcher));
+    /// @param operations executes the DynamoDB calls that other regions forward
+    Stream<BindableService> grpc(CallDispatcher dispatcher, Operations operations) {
+        return Stream.of(
+                new BackupsService(backups, dispatcher),
+                new RegionsService(regions.tables(), strong, tables, region, dispatcher),
+                regions.service(operations::handleForwarded));
     }
 
     Features features() {
-        return new Features(Optional.of(backups).filter(_ -> !archives.isEmpty()), transfers);
+        return new Features(
+                Optional.of(backups).filter(_ -> !archives.isEmpty()), transfers, regions, strong);
     }
 }

@@ -119,6 +119,17 @@ public final class Router implements AutoCloseable {
             return metrics.measuring(guarded(config, cached));
         }
 
+        Operations operations() {
+            return Operations.of(
+                    served(cache.dataWithExpired()),
+                    core.tables(),
+                    core.streams(),
+                    jobs.features(),
+                    config.dynamodb().arn(),
+                    config.requestTimeout(),
+                    Clock.systemUTC());
+        }
+
         BindableService served(BindableService service) {
             return ErrorStatusAdapter.of(
                     access.map(control -> new AccessInterceptor(control, metrics).guard(service))
@@ -193,7 +204,11 @@ public final class Router implements AutoCloseable {
                         dataService,
                         changes,
                         new CacheService(core.changeLists(), dispatcher),
-                        new TablesService(core, dispatcher, tableWarnings(config.security(), core)),
+                        new TablesService(
+                                core,
+                                shared.jobs.features().regions().tables(),
+                                dispatcher,
+                                tableWarnings(config.security(), core)),
                         new GroupsService(new GroupService(core, shared.threads), dispatcher),
                         new ClusterService(core, dispatcher));
         List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
@@ -203,7 +218,7 @@ public final class Router implements AutoCloseable {
                         shared.network,
                         config.host(),
                         config.grpcPort(),
-                        Stream.concat(services, shared.jobs.grpc(dispatcher))
+                        Stream.concat(services, shared.jobs.grpc(dispatcher, shared.operations()))
                                 .map(shared::served)
                                 .toList(),
                         interceptors,
@@ -334,14 +349,7 @@ public final class Router implements AutoCloseable {
         MemoryLimit bodies = MemoryLimit.ofHeap(DynamoDbEndpoint.BODY_BYTES_MAX);
         DynamoDbEndpoint endpoint =
                 new DynamoDbEndpoint(
-                        Operations.of(
-                                shared.served(shared.cache.dataWithExpired()),
-                                shared.core.tables(),
-                                shared.core.streams(),
-                                shared.jobs.features(),
-                                arn,
-                                config.requestTimeout(),
-                                clock),
+                        shared.operations(),
                         authenticator(shared, clock),
                         shared.access,
                         arn,

@@ -55,6 +55,15 @@ public final class Authenticator {
         };
     }
 
+    /// Returns the region that a request is signed for; empty if it names none.
+    public static String region(HttpRequest request) {
+        String[] scope =
+                SignedRequest.read(request) instanceof SignedRequest.Read(SignedRequest signed)
+                        ? signed.credential().split("/", -1)
+                        : new String[0];
+        return scope.length > 2 ? scope[2] : "";
+    }
+
     static Refused refused(Reason reason, String message) {
         return new Refused(reason, message);
     }

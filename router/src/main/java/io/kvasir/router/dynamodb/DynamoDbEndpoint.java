@@ -320,9 +320,13 @@ public final class DynamoDbEndpoint implements HttpHandler {
         Structure input = RequestReader.read(body.array(), operation.input());
         operation.checkConstraints(input);
         String host = request.headers().getOrDefault("host", "");
+        Supplier<String> region = () -> Authenticator.region(request);
         if (access.isEmpty()) {
-            return operation.handle(
-                    input, new Call(host, principal, operation.name(), cacheAge, Guard.NONE));
+            return operations.handle(
+                    operation,
+                    input,
+                    body,
+                    new Call(host, principal, operation.name(), cacheAge, Guard.NONE, region));
         }
         RequestGuard guard;
         try {
@@ -336,10 +340,10 @@ public final class DynamoDbEndpoint implements HttpHandler {
             throw ErrorMapping.exception(e.failure());
         }
         return CompletableFuture.completedFuture(
-                        new Call(host, principal, operation.name(), cacheAge, guard))
+                        new Call(host, principal, operation.name(), cacheAge, guard, region))
                 .thenCompose(call -> {
                     OperationRules.check(operation.name(), input, guard);
-                    return operation.handle(input, call);
+                    return operations.handle(operation, input, body, call);
                 })
                 .whenComplete((_, thrown) -> guard.end(thrown == null ? DONE : errorName(thrown)));
     }

@@ -18,12 +18,14 @@ import io.kvasir.router.dynamodb.operation.backup.RestoreOperations;
 import io.kvasir.router.dynamodb.operation.table.ResourceArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The permissions that each DynamoDB operation needs. An operation without a rule is denied.
@@ -65,9 +67,9 @@ final class OperationRules {
             case "BatchGetItem", "BatchWriteItem" -> OperationRules::batch;
             case "TransactGetItems", "TransactWriteItems" ->
                     (_, request, guard) -> transaction(request, guard);
+            case "UpdateTable" -> OperationRules::updateTable;
             case "CreateTable" -> OperationRules::createTable;
             case "DescribeTable",
-                    "UpdateTable",
                     "DeleteTable",
                     "DescribeTimeToLive",
                     "UpdateTimeToLive",
@@ -119,7 +121,7 @@ final class OperationRules {
 
     private static void backup(String action, Structure request, RequestGuard guard) {
         ChildArn arn = ChildArn.parse("backup", request.text("BackupArn", ""));
-        guard.archives().requireOnBackup(action, Resource.of(arn.table()), arn.id());
+        guard.copies().requireOnBackup(action, Resource.of(arn.table()), arn.id());
     }
 
     private static void restore(Structure request, RequestGuard guard) {
@@ -128,7 +130,7 @@ final class OperationRules {
                         ? Resource.of(
                                 ChildArn.parse("backup", request.text("BackupArn", "")).table())
                         : Resource.TABLES;
-        guard.archives()
+        guard.copies()
                 .requireRestore(
                         RestoreOperations.source(request),
                         table,
@@ -142,14 +144,14 @@ final class OperationRules {
         @Nullable Structure period = request.structure("IncrementalExportSpecification");
         (period == null ? request.millis("ExportTime") : period.millis("ExportToTime"))
                 .ifPresent(source::setTimeMs);
-        guard.archives()
+        guard.copies()
                 .requireExport(
                         source.build(), request.text("S3Bucket", ""), request.text("S3Prefix", ""));
     }
 
     private static void importTable(Structure request, RequestGuard guard) {
         Structure source = Objects.requireNonNull(request.structure("S3BucketSource"));
-        guard.archives()
+        guard.copies()
                 .requireImport(
                         source.text("S3Bucket", ""),
                         source.text("S3KeyPrefix", ""),
@@ -204,6 +206,19 @@ final class OperationRules {
         }
         if (request.has("ResourcePolicy")) {
             guard.requireOnNewTable(Permission.dynamoDb("PutResourcePolicy", table));
+        }
+    }
+
+    private static void updateTable(String action, Structure request, RequestGuard guard) {
+        guard.require(Permission.dynamoDb(action, table(request)));
+        List<Structure> replicas = request.structures("ReplicaUpdates");
+        if (replicas.stream().anyMatch(update -> update.has("Create"))) {
+            guard.copies().requireNewReplica(table(request));
+        }
+        if (Stream.concat(
+                        replicas.stream(), request.structures("GlobalTableWitnessUpdates").stream())
+                .anyMatch(update -> update.has("Delete"))) {
+            guard.require(Permission.dynamoDb("DeleteTableReplica", table(request)));
         }
     }
 

@@ -1,7 +1,11 @@
 package io.kvasir.router.dynamodb;
 
+import io.kvasir.model.Bytes;
+import io.kvasir.model.table.TableName;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
+import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
@@ -15,6 +19,7 @@ import io.kvasir.router.dynamodb.operation.item.ItemOperations;
 import io.kvasir.router.dynamodb.operation.partiql.PartiqlOperations;
 import io.kvasir.router.dynamodb.operation.query.QueryOperations;
 import io.kvasir.router.dynamodb.operation.stream.StreamOperations;
+import io.kvasir.router.dynamodb.operation.table.ReplicaUpdates;
 import io.kvasir.router.dynamodb.operation.table.TableOperations;
 import io.kvasir.router.dynamodb.operation.throughput.AutoScalingOperations;
 import io.kvasir.router.dynamodb.operation.throughput.InsightsOperations;
@@ -29,7 +34,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The registry of DynamoDB operations, both implemented and unsupported.
@@ -50,13 +57,16 @@ public final class Operations {
 
     private final Map<String, Operation> byName = new LinkedHashMap<>();
 
-    private Operations(List<Operation> operations) {
+    private final Optional<RegionalCalls> regional;
+
+    private Operations(List<Operation> operations, Optional<RegionalCalls> regional) {
+        this.regional = regional;
         operations.forEach(operation -> byName.put(operation.name(), operation));
     }
 
     /// Returns only the operations that do not need a cluster.
     public static Operations standalone() {
-        return new Operations(AccountOperations.all());
+        return new Operations(AccountOperations.all(), Optional.empty());
     }
 
     /// Returns all implemented operations.
@@ -77,16 +87,40 @@ public final class Operations {
         all.addAll(BatchOperations.all(core));
         all.addAll(TransactionOperations.all(core));
         all.addAll(PartiqlOperations.all(core));
-        all.addAll(TableOperations.all(core, arn, clock));
+        all.addAll(
+                TableOperations.all(
+                        core,
+                        new ReplicaUpdates(
+                                core, features.regions(), features.strong(), arn.region()),
+                        arn,
+                        clock));
         all.addAll(AutoScalingOperations.all(core, arn));
         all.addAll(InsightsOperations.all(core));
         all.addAll(StreamOperations.all(core, arn, clock));
         all.addAll(new BackupOperations(core, features.backups(), arn).all());
         all.addAll(new RestoreOperations(core, features.backups(), arn).all());
-        all.addAll(new RecoveryOperations(core, features.backups()).all());
+        all.addAll(new RecoveryOperations(core, features.backups(), features.strong()).all());
         all.addAll(new TransferOperations(core, arn, features.transfers()).all());
         all.addAll(AccountOperations.all());
-        return new Operations(all);
+        return new Operations(
+                all, Optional.of(new RegionalCalls(core, features.regions(), arn.region())));
+    }
+
+    /// Executes an authorized request, here or in the region that it is signed for.
+    CompletableFuture<byte[]> handle(
+            Operation operation, Structure request, Bytes body, Call call) {
+        Optional<byte[]> forwarded =
+                operation.blocks()
+                        ? regional.flatMap(calls -> calls.forward(request, body, call))
+                        : Optional.empty();
+        return forwarded.isPresent()
+                ? CompletableFuture.completedFuture(forwarded.get())
+                : operation.handle(request, call);
+    }
+
+    /// Executes a request that another region forwarded for its replica of a table.
+    public byte[] handleForwarded(TableName table, byte[] request) {
+        return regional.orElseThrow().receive(table, request, this::find);
     }
 
     public @Nullable Operation find(String name) {

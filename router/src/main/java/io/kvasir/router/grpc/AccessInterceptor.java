@@ -114,7 +114,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                         rule.check() == MethodRules.Check.NEW_TABLE
                                 ? guard::requireOnNewTable
                                 : guard::require);
-                rule.more().accept(request, guard.archives());
+                rule.more().accept(request, guard.copies());
                 granted = guard;
                 if (rule.check() == MethodRules.Check.EACH_RESPONSE) {
                     rechecked = needed;

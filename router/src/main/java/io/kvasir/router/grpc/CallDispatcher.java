@@ -104,6 +104,17 @@ public final class CallDispatcher {
                 });
     }
 
+    /// Runs a unary call whose work blocks.
+    <R> void dispatchBlocking(
+            String operation, StreamObserver<R> observer, Function<Caller, R> work) {
+        dispatch(
+                operation,
+                observer,
+                caller ->
+                        CompletableFuture.supplyAsync(
+                                () -> work.apply(caller), Thread::startVirtualThread));
+    }
+
     /// Starts a streaming call that lasts until the client ends it.
     <R> void begin(String operation, Work<R> work, Callback<R> callback) {
         dispatch(operation, deadlineDefault, work, callback);

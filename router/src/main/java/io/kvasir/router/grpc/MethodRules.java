@@ -5,6 +5,9 @@ import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.internal.v1.PeerRoute;
+import io.kvasir.proto.internal.v1.RegionLinkGrpc;
+import io.kvasir.proto.v1.AddReplicaRequest;
 import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.CacheGrpc;
 import io.kvasir.proto.v1.ChangesGrpc;
@@ -15,6 +18,8 @@ import io.kvasir.proto.v1.DescribeRecoveryRequest;
 import io.kvasir.proto.v1.DescribeRestoreRequest;
 import io.kvasir.proto.v1.GroupsGrpc;
 import io.kvasir.proto.v1.ListChangedRequest;
+import io.kvasir.proto.v1.ListReplicasRequest;
+import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.ResourcePolicyChange;
 import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreSource;
@@ -23,7 +28,7 @@ import io.kvasir.proto.v1.Tag;
 import io.kvasir.proto.v1.ThroughputChange;
 import io.kvasir.proto.v1.UpdateRecoveryRequest;
 import io.kvasir.proto.v1.UpdateTableRequest;
-import io.kvasir.router.access.ArchiveAccess;
+import io.kvasir.router.access.CopyAccess;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.Resource;
 import java.util.ArrayList;
@@ -35,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The permissions that each gRPC method needs. A method without a rule is denied.
 final class MethodRules {
@@ -52,11 +58,11 @@ final class MethodRules {
         EACH_RESPONSE
     }
 
-    /// @param more the checks that depend on the content of archives
+    /// @param more the checks of a call that copies a table, or concerns such a copy
     record Rule<Q>(
             Check check,
             Function<Q, List<Permission>> permissions,
-            BiConsumer<Q, ArchiveAccess> more) {}
+            BiConsumer<Q, CopyAccess> more) {}
 
     private final Map<String, Rule<?>> rules = new HashMap<>();
 
@@ -65,6 +71,8 @@ final class MethodRules {
         addTables();
         addStreams();
         addBackups();
+        addRegions();
+        addRegionLinks();
         addCluster();
     }
 
@@ -79,7 +87,7 @@ final class MethodRules {
     }
 
     private <Q> void onArchives(
-            MethodDescriptor<Q, ?> method, Check check, BiConsumer<Q, ArchiveAccess> more) {
+            MethodDescriptor<Q, ?> method, Check check, BiConsumer<Q, CopyAccess> more) {
         rules.put(method.getFullMethodName(), new Rule<>(check, _ -> List.of(), more));
     }
 
@@ -203,12 +211,66 @@ final class MethodRules {
         return Permission.dynamoDb("ListBackups", name.isEmpty() ? Resource.TABLES : table(name));
     }
 
-    private static void restoreItems(RestoreItemsRequest request, ArchiveAccess access) {
+    private static void restoreItems(RestoreItemsRequest request, CopyAccess access) {
         RestoreSource source = request.getSource();
         boolean isNamed = !source.getBackupId().isEmpty() || !source.getTable().isEmpty();
         access.requireRestoreFrom(
                 isNamed ? source : source.toBuilder().setTable(request.getTable()).build(),
                 Resource.TABLES);
+    }
+
+    private void addRegions() {
+        rules.put(
+                RegionsGrpc.getAddReplicaMethod().getFullMethodName(),
+                new Rule<AddReplicaRequest>(
+                        Check.ONCE,
+                        request ->
+                                List.of(
+                                        Permission.dynamoDb(
+                                                "UpdateTable", table(request.getTable()))),
+                        (request, access) -> access.requireNewReplica(table(request.getTable()))));
+        add(
+                RegionsGrpc.getRemoveReplicaMethod(),
+                Check.ONCE,
+                request ->
+                        Stream.of("UpdateTable", "DeleteTableReplica")
+                                .map(action ->
+                                        Permission.dynamoDb(action, table(request.getTable())))
+                                .toList());
+        onTable(
+                RegionsGrpc.getListReplicasMethod(),
+                "DescribeTable",
+                ListReplicasRequest::getTable);
+        once(
+                RegionsGrpc.getCheckReplicasMethod(),
+                request -> Permission.dynamoDb("Scan", table(request.getTable())).onAllData());
+    }
+
+    private void addRegionLinks() {
+        for (var read :
+                List.of(
+                        RegionLinkGrpc.getCutMethod(),
+                        RegionLinkGrpc.getScanMethod(),
+                        RegionLinkGrpc.getReadLogMethod())) {
+            add(read, Check.ONCE, request -> link(request.getRoute(), false));
+        }
+        add(RegionLinkGrpc.getJoinMethod(), Check.ONCE, request -> link(request.getRoute(), true));
+        add(
+                RegionLinkGrpc.getForwardMethod(),
+                Check.ONCE,
+                request -> link(request.getRoute(), true));
+        add(
+                RegionLinkGrpc.getGossipMethod(),
+                Check.ONCE,
+                request -> link(request.getRoute(), request.getLeave()));
+    }
+
+    /// @param manages whether the other region creates, changes or deletes the local replica
+    private static List<Permission> link(PeerRoute route, boolean manages) {
+        Permission replicate = Permission.kvasir("Replicate", table(route.getTable())).onAllData();
+        return manages
+                ? List.of(replicate, Permission.kvasir("ManageReplica", replicate.resource()))
+                : List.of(replicate);
     }
 
     private void addCluster() {

@@ -3,6 +3,7 @@ package io.kvasir.router.grpc;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.jobs.region.GlobalTables;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.v1.AddReplicaRequest;
 import io.kvasir.proto.v1.CheckReplicasRequest;
@@ -12,72 +13,103 @@ import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.RemoveReplicaRequest;
 import io.kvasir.proto.v1.ReplicasResponse;
 import io.kvasir.proto.v1.TableReplica;
+import io.kvasir.router.strong.StrongTables;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// The `kvasir.v1.Regions` service.
 public final class RegionsService extends RegionsGrpc.RegionsImplBase {
     private final GlobalTables global;
+    private final StrongTables strong;
     private final TableAdmin tables;
+    private final String local;
     private final CallDispatcher dispatcher;
 
-    public RegionsService(GlobalTables global, TableAdmin tables, CallDispatcher dispatcher) {
+    /// @param local the router's region
+    public RegionsService(
+            GlobalTables global,
+            StrongTables strong,
+            TableAdmin tables,
+            String local,
+            CallDispatcher dispatcher) {
         this.global = global;
+        this.strong = strong;
         this.tables = tables;
+        this.local = local;
         this.dispatcher = dispatcher;
     }
 
     @Override
     public void addReplica(AddReplicaRequest request, StreamObserver<ReplicasResponse> observer) {
-        run(
+        dispatcher.dispatchBlocking(
                 "AddReplica",
                 observer,
-                _ ->
-                        response(
-                                GlobalTables.replicas(
-                                        global.addReplica(
-                                                new TableName(request.getTable()),
-                                                only(request.getRegionsList())))));
+                caller -> {
+                    TableName name = new TableName(request.getTable());
+                    List<String> regions = request.getRegionsList();
+                    return response(
+                            request.getStrong()
+                                    ? strong.add(name, regions, List.of(), caller)
+                                    : global.addReplica(name, only(regions)),
+                            GlobalTables::replicas);
+                });
     }
 
     @Override
     public void removeReplica(
             RemoveReplicaRequest request, StreamObserver<ReplicasResponse> observer) {
-        run(
+        dispatcher.dispatchBlocking(
                 "RemoveReplica",
                 observer,
-                _ ->
-                        response(
-                                GlobalTables.replicas(
-                                        global.removeReplica(
-                                                new TableName(request.getTable()),
-                                                only(request.getRegionsList()),
-                                                request.getForce()))));
+                caller -> {
+                    Table table = described(request.getTable(), caller);
+                    List<String> regions = request.getRegionsList();
+                    return response(
+                            isStrong(table)
+                                    ? strong.remove(table.name(), regions, caller)
+                                    : global.removeReplica(
+                                            table.name(), only(regions), request.getForce()),
+                            GlobalTables::replicas);
+                });
     }
 
     @Override
     public void listReplicas(
             ListReplicasRequest request, StreamObserver<ReplicasResponse> observer) {
-        run(
+        dispatcher.dispatchBlocking(
                 "ListReplicas",
                 observer,
-                caller ->
-                        response(
-                                global.status(
-                                        DataPlane.await(
-                                                tables.describe(
-                                                        new TableName(request.getTable()),
-                                                        caller)))));
+                caller -> response(described(request.getTable(), caller), global::status));
     }
 
     @Override
     public void checkReplicas(
             CheckReplicasRequest request, StreamObserver<CheckReplicasResponse> observer) {
-        run("CheckReplicas", observer, _ -> global.check(request));
+        dispatcher.dispatchBlocking(
+                "CheckReplicas",
+                observer,
+                _ -> {
+                    if (tables.cached(new TableName(request.getTable()))
+                            .filter(RegionsService::isStrong)
+                            .isPresent()) {
+                        throw new InvalidArgumentException(
+                                "table "
+                                        + request.getTable()
+                                        + " is strongly consistent, so its regions share their items and there is nothing to compare");
+                    }
+                    return global.check(request);
+                });
+    }
+
+    private Table described(String name, Caller caller) {
+        return DataPlane.await(tables.describe(new TableName(name), caller));
+    }
+
+    private static boolean isStrong(Table table) {
+        return !table.managed().strongReplicas().isEmpty();
     }
 
     private static String only(List<String> regions) {
@@ -90,16 +122,14 @@ public final class RegionsService extends RegionsGrpc.RegionsImplBase {
         return regions.getFirst();
     }
 
-    private static ReplicasResponse response(List<TableReplica> replicas) {
-        return ReplicasResponse.newBuilder().addAllReplicas(replicas).build();
-    }
-
-    private <R> void run(String operation, StreamObserver<R> observer, Function<Caller, R> call) {
-        dispatcher.dispatch(
-                operation,
-                observer,
-                caller ->
-                        CompletableFuture.supplyAsync(
-                                () -> call.apply(caller), Thread::startVirtualThread));
+    private ReplicasResponse response(
+            Table table, Function<Table, List<TableReplica>> multiActive) {
+        return ReplicasResponse.newBuilder()
+                .setStrong(isStrong(table))
+                .addAllReplicas(
+                        isStrong(table)
+                                ? StrongTables.replicas(table, local)
+                                : multiActive.apply(table))
+                .build();
     }
 }

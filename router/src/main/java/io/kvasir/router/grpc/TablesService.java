@@ -2,7 +2,9 @@ package io.kvasir.router.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.jobs.region.GlobalTables;
 import io.kvasir.model.table.JobTable;
+import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.CreateTableRequest;
@@ -23,11 +25,17 @@ import io.kvasir.routing.RoutingCore;
 /// the cached map from each response immediately.
 public final class TablesService extends TablesGrpc.TablesImplBase {
     private final RoutingCore core;
+    private final GlobalTables global;
     private final CallDispatcher dispatcher;
     private final TableWarnings warnings;
 
-    public TablesService(RoutingCore core, CallDispatcher dispatcher, TableWarnings warnings) {
+    public TablesService(
+            RoutingCore core,
+            GlobalTables global,
+            CallDispatcher dispatcher,
+            TableWarnings warnings) {
         this.core = core;
+        this.global = global;
         this.dispatcher = dispatcher;
         this.warnings = warnings;
     }
@@ -103,16 +111,15 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
 
     @Override
     public void deleteTable(DeleteTableRequest request, StreamObserver<TableResponse> observer) {
-        dispatcher.dispatch(
+        dispatcher.dispatchBlocking(
                 "DeleteTable",
                 observer,
-                caller ->
-                        core.catalog()
-                                .call(
-                                        TablesGrpc.getDeleteTableMethod(),
-                                        request,
-                                        true,
-                                        caller.deadline()));
+                caller -> {
+                    Table deleted = global.deleteTable(new TableName(request.getTable()), caller);
+                    return TableResponse.newBuilder()
+                            .setTable(ClusterCodec.toWire(deleted))
+                            .build();
+                });
     }
 
     @Override

@@ -35,7 +35,7 @@ import java.util.function.Function;
 final class LocalEndpoint implements AutoCloseable {
     static final int UNSENT_BYTES_MAX = 1 << 30;
 
-    /// Those of a router without archives, which do not use its routing core.
+    /// Those of a router without archives or global tables, which do not use its routing core.
     static final Features FEATURES =
             new Features(
                     Optional.empty(),
@@ -43,7 +43,9 @@ final class LocalEndpoint implements AutoCloseable {
                             null,
                             new Jobs(new MemoryJobStore(), InstantSource.system()),
                             Archives.NONE,
-                            null));
+                            null),
+                    null,
+                    null);
 
     private static final Executor THREADS = Executors.newVirtualThreadPerTaskExecutor();
     private static final NetworkThreads NETWORK = NetworkThreads.start();

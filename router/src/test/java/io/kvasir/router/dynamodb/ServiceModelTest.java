@@ -77,19 +77,11 @@ class ServiceModelTest {
                             "BatchWriteItem.RequestItems length", "DynamoDB words it differently"));
 
     /// Structures of unsupported features, whose members are not parsed.
-    private static final Set<String> NOT_READ =
-            Set.of(
-                    "VectorIndex",
-                    "ReplicationGroupUpdate",
-                    "GlobalTableWitnessGroupUpdate",
-                    "VectorIndexUpdate");
+    private static final Set<String> NOT_READ = Set.of("VectorIndex", "VectorIndexUpdate");
 
     /// Members of unsupported features, which never cause a rejection.
     private static final Set<String> NOT_CHECKED =
-            Set.of(
-                    "GlobalTableSourceArn",
-                    "GlobalTableSettingsReplicationMode",
-                    "MultiRegionConsistency");
+            Set.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
 
     private static final Map<String, SdkPojo> STREAMS =
             Map.of(

@@ -41,7 +41,7 @@ public final class Actions {
     private static final String KVASIR =
             """
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
-            RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate
+            RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
             """;
 
     /// Imports and exports need these on an archive's prefix.

@@ -1,11 +1,13 @@
 package io.kvasir.router.dynamodb.json;
 
 import io.kvasir.router.dynamodb.shape.Shape;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A parsed request structure, whose members have the types that its shape declares. Text is a
@@ -40,6 +42,11 @@ public final class Structure {
 
     public boolean has(String member) {
         return members.containsKey(member);
+    }
+
+    /// The members that are present.
+    public Set<String> names() {
+        return Collections.unmodifiableSet(members.keySet());
     }
 
     public boolean isEmpty() {

@@ -1,6 +1,7 @@
 package io.kvasir.router.dynamodb.operation;
 
 import io.kvasir.routing.Guard;
+import java.util.function.Supplier;
 
 /// The context of a request.
 ///
@@ -8,5 +9,11 @@ import io.kvasir.routing.Guard;
 /// @param principal the access key id that signed the request; empty if it is unsigned
 /// @param operation the operation name
 /// @param cacheAge the staleness of the cached results that the request has read
+/// @param region the region that the request is signed for, which only global tables consider
 public record Call(
-        String host, String principal, String operation, CacheAge cacheAge, Guard guard) {}
+        String host,
+        String principal,
+        String operation,
+        CacheAge cacheAge,
+        Guard guard,
+        Supplier<String> region) {}

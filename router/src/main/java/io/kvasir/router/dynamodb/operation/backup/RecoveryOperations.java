@@ -22,6 +22,7 @@ import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.SimpleOperation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
+import io.kvasir.router.strong.StrongTables;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -40,9 +41,11 @@ public final class RecoveryOperations {
                                     .with("RecoveryPeriodInDays", integer(1, Recovery.DAYS_MAX)));
 
     private final BackupCalls calls;
+    private final StrongTables strong;
 
     /// @param backups empty if the router has no archive
-    public RecoveryOperations(Core core, Optional<Backups> backups) {
+    public RecoveryOperations(Core core, Optional<Backups> backups, StrongTables strong) {
+        this.strong = strong;
         this.calls = new BackupCalls(core, backups);
     }
 
@@ -67,17 +70,28 @@ public final class RecoveryOperations {
                                 Objects.requireNonNullElse(wanted.whole("RecoveryPeriodInDays"), 0L)
                                         .intValue())
                         .build();
-        boolean changes = enables || table.managed().recovery().isPresent();
-        RecoveryStatus status =
+        boolean isWanted =
+                table.managed().strongReplicas().isEmpty()
+                        ? enables
+                        : calls.core()
+                                .run(
+                                        call,
+                                        by ->
+                                                strong.requestRecovery(
+                                                        table, call.region().get(), enables, by));
+        boolean changes = enables || (!isWanted && table.managed().recovery().isPresent());
+        return description(
                 changes
                         ? calls.run(call, (backups, by) -> backups.updateRecovery(update, by))
-                        : RecoveryStatus.getDefaultInstance();
-        return description(status);
+                        : RecoveryStatus.getDefaultInstance());
     }
 
     private byte[] describe(Structure request, Call call) {
         Table table = table(request, call);
-        Optional<Recovery> recovery = table.managed().recovery();
+        Optional<Recovery> recovery =
+                table.managed()
+                        .recovery()
+                        .filter(_ -> StrongTables.hasRecovery(table, call.region().get()));
         if (recovery.isEmpty() || calls.backups().isEmpty()) {
             return description(
                     RecoveryStatus.newBuilder()

@@ -21,11 +21,13 @@ final class DeleteTableOperation implements BlockingOperation {
             Shape.structure("DeleteTableInput").require("TableName", Shapes.TABLE);
 
     private final Core core;
+    private final ReplicaUpdates replicas;
     private final TableArn arn;
     private final InstantSource clock;
 
-    DeleteTableOperation(Core core, TableArn arn, InstantSource clock) {
+    DeleteTableOperation(Core core, ReplicaUpdates replicas, TableArn arn, InstantSource clock) {
         this.core = core;
+        this.replicas = replicas;
         this.arn = arn;
         this.clock = clock;
     }
@@ -49,8 +51,9 @@ final class DeleteTableOperation implements BlockingOperation {
     @Override
     public byte[] execute(Structure request, Call call) {
         TableName name = Core.name(request.text("TableName", ""));
-        requireUnused(core.described(call, name));
-        Table deleted = core.awaitTable(call, name, by -> core.tables().delete(name, by));
+        Table table = core.described(call, name);
+        requireUnused(table);
+        Table deleted = replicas.delete(table, call);
         Table shown = deleted.in(Table.State.DELETING);
         return JsonReply.object(reply ->
                 new TableDescription(shown, arn, clock.instant()).write(reply, "TableDescription"));

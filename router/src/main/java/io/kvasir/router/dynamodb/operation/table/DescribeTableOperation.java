@@ -46,7 +46,8 @@ final class DescribeTableOperation implements BlockingOperation {
     @Override
     public byte[] execute(Structure request, Call call) {
         Table table = core.described(call, Core.name(request.text("TableName", "")));
-        return JsonReply.object(
-                reply -> new TableDescription(table, arn, clock.instant()).write(reply, "Table"));
+        return JsonReply.object(reply ->
+                new TableDescription(table, arn, clock.instant(), call.region().get())
+                        .write(reply, "Table"));
     }
 }

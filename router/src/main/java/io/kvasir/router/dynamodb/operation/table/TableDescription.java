@@ -1,5 +1,6 @@
 package io.kvasir.router.dynamodb.operation.table;
 
+import io.kvasir.jobs.region.GlobalTables;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.table.Capacity;
@@ -8,8 +9,10 @@ import io.kvasir.model.table.SettingsHistory;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.model.table.managed.RestoreSummary;
+import io.kvasir.proto.v1.TableReplica;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.operation.TableArn;
+import io.kvasir.router.strong.StrongTables;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -19,7 +22,12 @@ import java.util.Set;
 /// A writer for the table description in responses.
 ///
 /// @param now determines the day of `NumberOfDecreasesToday`
-public record TableDescription(Table table, TableArn arn, Instant now) {
+/// @param region the region that the caller signed for
+public record TableDescription(Table table, TableArn arn, Instant now, String region) {
+    public TableDescription(Table table, TableArn arn, Instant now) {
+        this(table, arn, now, arn.region());
+    }
+
     /// @param member `Table` or `TableDescription`
     public void write(JsonReply reply, String member) throws IOException {
         reply.startObject(member);
@@ -48,7 +56,13 @@ public record TableDescription(Table table, TableArn arn, Instant now) {
         if (table.managed().restoreSummary().isPresent()) {
             restoreSummary(reply, table.managed().restoreSummary().get());
         }
-        TableSettingMember.writeAll(table, arn, reply);
+        new ReplicaDescriptions(table, arn, region).write(reply);
+        TableSettingMember.writeAll(
+                table.with(
+                        table.settings()
+                                .withDeletionProtection(StrongTables.isProtected(table, region))),
+                arn,
+                reply);
         reply.endObject();
     }
 
@@ -102,6 +116,11 @@ public record TableDescription(Table table, TableArn arn, Instant now) {
 
     /// DynamoDB reports a table as UPDATING while its stream is being enabled or disabled.
     private Table.State state() {
+        if (GlobalTables.replicas(table).stream()
+                .anyMatch(each ->
+                        each.getLocal() && each.getState() == TableReplica.State.DELETING)) {
+            return Table.State.DELETING;
+        }
         boolean isChanging =
                 table.stream().filter(stream -> stream.state().isUnderWay()).isPresent();
         return isChanging && table.state() == Table.State.ACTIVE

@@ -11,14 +11,15 @@ import java.util.stream.Stream;
 public final class TableOperations {
     private TableOperations() {}
 
-    public static List<Operation> all(Core core, TableArn arn, InstantSource clock) {
+    public static List<Operation> all(
+            Core core, ReplicaUpdates replicas, TableArn arn, InstantSource clock) {
         List<Operation> managing =
                 List.of(
                         new CreateTableOperation(core, arn, clock),
                         new DescribeTableOperation(core, arn, clock),
-                        new DeleteTableOperation(core, arn, clock),
+                        new DeleteTableOperation(core, replicas, arn, clock),
                         new ListTablesOperation(core),
-                        new UpdateTableOperation(core, arn, clock),
+                        new UpdateTableOperation(core, replicas, arn, clock),
                         new TagResourceOperation(core, arn),
                         new UntagResourceOperation(core, arn),
                         new ListTagsOfResourceOperation(core, arn),

@@ -31,25 +31,21 @@ import org.jspecify.annotations.Nullable;
 final class UpdateTableOperation implements BlockingOperation {
     private static final String INVALID = "One or more parameter values were invalid: ";
     private static final Shape.Structure INPUT =
-            TableSettingMember.addedTo(
-                    structure("UpdateTableInput")
-                            .require("TableName", Shapes.TABLE)
-                            .with("ProvisionedThroughput", Shapes.PROVISIONED_THROUGHPUT)
-                            .with("BillingMode", Shapes.BILLING_MODE)
-                            .with(IndexUpdates.MEMBER, Shapes.INDEX_UPDATES)
-                            .with("AttributeDefinitions", Shapes.ATTRIBUTE_DEFINITIONS)
-                            .with("StreamSpecification", Shapes.STREAM_SPECIFICATION)
-                            .with(
-                                    "ReplicaUpdates",
-                                    listOf(structure("ReplicationGroupUpdate"), 1, -1))
-                            .with("MultiRegionConsistency", text())
-                            .with(
-                                    "GlobalTableWitnessUpdates",
-                                    listOf(structure("GlobalTableWitnessGroupUpdate"), 1, 1))
-                            .with("OnDemandThroughput", Shapes.ON_DEMAND_THROUGHPUT)
-                            .with("WarmThroughput", Shapes.WARM_THROUGHPUT)
-                            .with("GlobalTableSettingsReplicationMode", text())
-                            .with("VectorIndexUpdates", listOf(structure("VectorIndexUpdate"))));
+            ReplicaUpdates.addedTo(
+                    TableSettingMember.addedTo(
+                            structure("UpdateTableInput")
+                                    .require("TableName", Shapes.TABLE)
+                                    .with("ProvisionedThroughput", Shapes.PROVISIONED_THROUGHPUT)
+                                    .with("BillingMode", Shapes.BILLING_MODE)
+                                    .with(IndexUpdates.MEMBER, Shapes.INDEX_UPDATES)
+                                    .with("AttributeDefinitions", Shapes.ATTRIBUTE_DEFINITIONS)
+                                    .with("StreamSpecification", Shapes.STREAM_SPECIFICATION)
+                                    .with("OnDemandThroughput", Shapes.ON_DEMAND_THROUGHPUT)
+                                    .with("WarmThroughput", Shapes.WARM_THROUGHPUT)
+                                    .with("GlobalTableSettingsReplicationMode", text())
+                                    .with(
+                                            "VectorIndexUpdates",
+                                            listOf(structure("VectorIndexUpdate")))));
 
     private static final List<String> CHANGES =
             List.of(
@@ -61,19 +57,16 @@ final class UpdateTableOperation implements BlockingOperation {
 
     /// Parameters that are not supported yet.
     private static final List<String> UNSUPPORTED =
-            List.of(
-                    "ReplicaUpdates",
-                    "MultiRegionConsistency",
-                    "GlobalTableWitnessUpdates",
-                    "GlobalTableSettingsReplicationMode",
-                    "VectorIndexUpdates");
+            List.of("GlobalTableSettingsReplicationMode", "VectorIndexUpdates");
 
     private final Core core;
+    private final ReplicaUpdates replicas;
     private final TableArn arn;
     private final InstantSource clock;
 
-    UpdateTableOperation(Core core, TableArn arn, InstantSource clock) {
+    UpdateTableOperation(Core core, ReplicaUpdates replicas, TableArn arn, InstantSource clock) {
         this.core = core;
+        this.replicas = replicas;
         this.arn = arn;
         this.clock = clock;
     }
@@ -96,6 +89,21 @@ final class UpdateTableOperation implements BlockingOperation {
 
     @Override
     public byte[] execute(Structure request, Call call) {
+        Table changed =
+                ReplicaUpdates.isAnyIn(request)
+                        ? replicas.apply(request, call)
+                        : changeSettings(request, call);
+        // The update may be complete, but DynamoDB always reports UPDATING.
+        var shown =
+                new TableDescription(
+                        changed.in(Table.State.UPDATING),
+                        arn,
+                        clock.instant(),
+                        call.region().get());
+        return JsonReply.object(reply -> shown.write(reply, "TableDescription"));
+    }
+
+    private Table changeSettings(Structure request, Call call) {
         requireSupported(request);
         KeySchemaCheck.checkDefinedOnce(
                 KeySchemaCheck.names(request.structures("AttributeDefinitions")));
@@ -125,11 +133,9 @@ final class UpdateTableOperation implements BlockingOperation {
         updates.throughputChanges().forEach(builder::throughput);
         TableChange settings = builder.build().with(indexes);
         TableChange change = stream.map(settings::with).orElse(settings);
-        Table changed = core.awaitTable(call, name, by -> core.tables().update(name, change, by));
-        // The update is already complete, but DynamoDB always reports UPDATING.
-        Table shown = changed.in(Table.State.UPDATING);
-        return JsonReply.object(reply ->
-                new TableDescription(shown, arn, clock.instant()).write(reply, "TableDescription"));
+        return replicas.protect(table, request, call)
+                .orElseGet(() ->
+                        core.awaitTable(call, name, by -> core.tables().update(name, change, by)));
     }
 
     private static String state(Table table) {

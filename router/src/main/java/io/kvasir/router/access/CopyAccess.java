@@ -17,11 +17,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The authorization of backups, restores, exports and imports, for both APIs. Methods block.
+/// The authorization of backups, restores, exports, imports and new replicas, for both APIs.
+/// Methods block.
 ///
 /// These calls copy whole tables. Besides their own action they require that no policy denies
 /// reading the source or writing the target, so a copy cannot get round a Deny.
-public final class ArchiveAccess {
+public final class CopyAccess {
     private static final List<String> READS = List.of("GetItem", "Query", "Scan");
     private static final List<String> WRITES = List.of("CreateTable", "PutItem");
 
@@ -42,7 +43,7 @@ public final class ArchiveAccess {
     /// @param denying the metadata whose tags and policy can deny one
     private record Source(Resource table, Optional<Table> allowing, Optional<Table> denying) {}
 
-    ArchiveAccess(RequestGuard guard, AccessControl control) {
+    CopyAccess(RequestGuard guard, AccessControl control) {
         this.guard = guard;
         this.control = control;
     }
@@ -109,6 +110,11 @@ public final class ArchiveAccess {
         guard.requireOnNewTable(Permission.dynamoDb("ImportTable", target).onAllData());
         requireWritable(target);
         guard.require(Permission.s3("GetObject", Resource.objects(archive, prefix)));
+    }
+
+    /// A new replica receives all items, in a region with policies of its own.
+    public void requireNewReplica(Resource table) {
+        requireReadable("CreateTableReplica", table, live(table));
     }
 
     private static String restoreAction(RestoreSource from) {
