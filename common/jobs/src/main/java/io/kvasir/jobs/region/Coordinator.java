@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +50,7 @@ public final class Coordinator {
                 .map(_ -> LocalReplica.of(table))
                 .filter(replica ->
                         table.state() != Table.State.DELETING
-                                && (replica.isGlobal() || replica.isUnopened()))
+                                && (replica.isGlobal() || replica.isDisposable()))
                 .map(replica ->
                         PeerRoute.newBuilder()
                                 .setTable(table.name().value())
@@ -65,8 +66,8 @@ public final class Coordinator {
         Optional<LocalReplica> found =
                 region.find(table).filter(replica -> replica.id().equals(member));
         if (found.filter(LocalReplica::isGlobal).isEmpty()) {
-            found.filter(LocalReplica::isUnopened)
-                    .ifPresent(incomplete -> region.tables().delete(incomplete.table()));
+            found.filter(LocalReplica::isDisposable)
+                    .ifPresent(alone -> region.tables().delete(alone.table()));
             links.delete(region);
             return false;
         }
@@ -123,6 +124,12 @@ public final class Coordinator {
                 replica = replica.advanced(peer.getId(), Phase.REMOVED);
             }
         }
+        if (replica.phase() == Phase.LEAVING
+                && !replica.isDisposable()
+                && staying(replica, gone).findAny().isEmpty()) {
+            // Removing replicas must not delete the last copy.
+            return replica.advanced(replica.id(), Phase.REMOVED);
+        }
         return replica.isUnopened() ? replica : replica.advanced(replica.id(), Phase.ACTIVE);
     }
 
@@ -169,11 +176,12 @@ public final class Coordinator {
                                         .getMembersList()
                                         .contains(replica.self());
         return replica.areRulesApplied()
-                && (replica.isUnopened()
-                        || replica.peers().stream()
-                                .filter(peer ->
-                                        peer.getPhase() != Phase.LEAVING && !gone.contains(peer))
-                                .allMatch(hasAll));
+                && (replica.isUnopened() || staying(replica, gone).allMatch(hasAll));
+    }
+
+    private static Stream<GroupMember> staying(LocalReplica replica, List<GroupMember> gone) {
+        return replica.peers().stream()
+                .filter(peer -> peer.getPhase() != Phase.LEAVING && !gone.contains(peer));
     }
 
     /// Applies the first update that the control plane accepts; it builds one index at a time, for

@@ -1,7 +1,5 @@
 package io.kvasir.jobs.region;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.table.Table;
@@ -57,13 +55,13 @@ record LocalReplica(Table table, MemberState state) {
     /// generation: a removed member's writes may have reached only some regions, so all scan each
     /// other again.
     static long generation(ReplicaGroup group) {
-        Hasher hasher = Hashing.sha256().newHasher().putUnencodedChars(group.getId());
+        long hash = group.getId().hashCode();
         for (GroupMember member : group.getMembersList()) {
             if (member.getPhase() == Phase.REMOVED) {
-                hasher.putUnencodedChars(member.getId());
+                hash = hash * Integer.MAX_VALUE + member.getId().hashCode();
             }
         }
-        return hasher.hash().asLong();
+        return hash;
     }
 
     long generation() {
@@ -131,6 +129,15 @@ record LocalReplica(Table table, MemberState state) {
     /// Whether the table was created as a replica and has not served a request yet.
     boolean isUnopened() {
         return !id().isEmpty() && table.state() == Table.State.CREATING;
+    }
+
+    /// Whether the table is deleted when it is left alone, instead of becoming an ordinary one.
+    boolean isDisposable() {
+        return isUnopened() || state.getDeleted();
+    }
+
+    boolean isReadOnly() {
+        return phase() == Phase.LEAVING || state.getDeleted();
     }
 
     /// Whether all partitions record writes, reject earlier generations, and are read-only if this
@@ -266,7 +273,7 @@ record LocalReplica(Table table, MemberState state) {
     Replication nextRevision() {
         long revision = table.managed().replication().map(Replication::revision).orElse(0L) + 1;
         int origin = isGlobal() ? origin(self().getRegion()) : 0;
-        boolean readOnly = phase() == Phase.LEAVING;
+        boolean readOnly = isReadOnly();
         boolean keepsRules =
                 table.managed()
                         .replication()

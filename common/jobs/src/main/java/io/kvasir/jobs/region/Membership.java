@@ -1,6 +1,5 @@
 package io.kvasir.jobs.region;
 
-import java.util.stream.Stream;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -13,6 +12,7 @@ import io.kvasir.proto.internal.v1.PeerJoinRequest;
 import io.kvasir.proto.internal.v1.PeerReport;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The operations that add and remove replicas. Each returns once the change is recorded, and the
 /// [Coordinator]s complete it.
@@ -57,7 +57,7 @@ public final class Membership {
 
     private void requireAddable(LocalReplica replica, String target) {
         TableName table = replica.table().name();
-        if (replica.table().state() == Table.State.CREATING || replica.phase() == Phase.LEAVING) {
+        if (replica.table().state() == Table.State.CREATING || replica.isReadOnly()) {
             throw new RequestFailedException(
                     ErrorCode.TABLE_IN_USE,
                     "table "
@@ -74,10 +74,16 @@ public final class Membership {
             throw new InvalidArgumentException(
                     "table " + table + " already exists in region " + target);
         }
-        if (Stream.concat(Stream.of(region.name()), replica.members().stream().map(GroupMember::getRegion)).anyMatch(other -> LocalReplica.origin(other) == LocalReplica.origin(target))) {
-throw new InvalidArgumentException("the name of region " + ErrorText.value(target) + " has the same hash as that of another replica; rename the region");
-}
-if (replica.members().size() >= MEMBERS_MAX) {
+        if (Stream.concat(
+                        Stream.of(region.name()),
+                        replica.members().stream().map(GroupMember::getRegion))
+                .anyMatch(other -> LocalReplica.origin(other) == LocalReplica.origin(target))) {
+            throw new InvalidArgumentException(
+                    "the name of region "
+                            + ErrorText.value(target)
+                            + " has the same hash as that of another replica; rename the region");
+        }
+        if (replica.members().size() >= MEMBERS_MAX) {
             throw new RequestFailedException(
                     ErrorCode.LIMIT_EXCEEDED,
                     "table " + table + " has " + MEMBERS_MAX + " replicas, which is the limit");
@@ -124,7 +130,16 @@ if (replica.members().size() >= MEMBERS_MAX) {
 
     /// Starts the deletion of the local replica; empty if the table is not global.
     public Optional<Table> leave(TableName table) {
-        return Optional.of(region.change(table, Membership::leaving))
+        return Optional.of(
+                        region.change(
+                                table,
+                                stored ->
+                                        stored.isGlobal()
+                                                ? leaving(
+                                                        stored.with(
+                                                                stored.state().toBuilder()
+                                                                        .setDeleted(true)))
+                                                : stored))
                 .filter(LocalReplica::isGlobal)
                 .map(LocalReplica::table);
     }
