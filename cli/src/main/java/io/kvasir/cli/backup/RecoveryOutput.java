@@ -36,8 +36,13 @@ public final class RecoveryOutput {
                             "restorable",
                             range(windows.get(i).getFromMs(), windows.get(i).getToMs())));
         }
-        if (status.getEnabled() && windows.isEmpty()) {
-            rows.row(List.of("restorable", "once the first scan is complete"));
+        if (status.getEnabled() && status.getError().isEmpty()) {
+            rows.row(
+                    List.of(
+                            "restorable",
+                            windows.isEmpty()
+                                    ? "once the first scan is complete"
+                                    : "also later times, which are archived on demand"));
         }
         if (status.hasScan()) {
             rows.row(List.of("recovery scan", BackupPrinter.shown(status.getScan())));

@@ -198,6 +198,9 @@ public final class RestoreItemsCommand implements Callable<Integer> {
             differing += response.getDifferencesCount();
             timeMs = response.getTimeMs();
         }
+        if (unchanged + differing == 0) {
+            screen.warn("no item has these keys, neither then nor now");
+        }
         String time = TimeText.shown(timeMs);
         String next =
                 apply
