@@ -27,6 +27,7 @@ import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -72,7 +73,10 @@ class TracingIT {
     static void start(@TempDir Path directory) throws IOException {
         HttpServer collector =
                 HttpServer.create(
-                        new InetSocketAddress("127.0.0.1", 0), 0, "/v1/traces", TracingIT::collect);
+                        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
+                        0,
+                        "/v1/traces",
+                        TracingIT::collect);
         collector.start();
         PARTS.add(() -> collector.stop(0));
         ControlPlane control =
