@@ -33,8 +33,11 @@ import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.execute.call.PartitionCalls;
 import io.kvasir.routing.execute.call.RetrySchedule;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The `BulkStorage` that calls the partitions' leaders.
 final class RoutedBulkStorage implements BulkStorage {
+    private static final int CUTS_IN_FLIGHT_MAX = 64;
+
     private final Execution execution;
 
     RoutedBulkStorage(Execution execution) {
@@ -65,28 +70,66 @@ final class RoutedBulkStorage implements BulkStorage {
                         CutResponse::getError,
                         Duration.ZERO);
         List<Cut> cuts = new ArrayList<>();
-        for (Cut first : cutOnce(call, range, deadline)) {
+        RetrySchedule retries = execution.newRetrySchedule();
+        List<Pending> locked = cutAll(call, List.of(new Pending(range, 0)), cuts, deadline);
+        while (!locked.isEmpty()) {
             // Earlier locks are released by their coordinators, or else by transaction recovery.
-            RetrySchedule retries = execution.newRetrySchedule();
-            List<Cut> latest = List.of(first);
-            while (latest.stream().anyMatch(cut -> cut.closed() < first.present())) {
-                awaitLocks(retries, deadline);
-                latest = cutOnce(call, first.range(), deadline);
-            }
-            cuts.addAll(latest);
+            awaitLocks(retries, deadline);
+            locked = cutAll(call, locked, cuts, deadline);
         }
+        cuts.sort(Comparator.comparing(cut -> cut.range().start()));
         return cuts;
     }
 
-    private List<Cut> cutOnce(
-            Call<CutRequest, CutResponse> call, KeyRange range, Deadline deadline) {
-        List<Cut> cuts = new ArrayList<>();
-        for (Optional<KeyRange> rest = Optional.of(range); rest.isPresent(); ) {
-            Part<CutResponse> part = send(call, rest.get(), deadline);
-            cuts.add(Cut.fromWire(part.range(), part.response()));
-            rest = from(part.range().end(), range);
+    /// Keys that have no final cut yet.
+    ///
+    /// @param first the version of their first cut, which must be closed; 0 before that cut
+    private record Pending(KeyRange range, long first) {}
+
+    /// Cuts the partitions of some ranges concurrently.
+    ///
+    /// @param done receives the final cuts
+    /// @return the ranges in which a lock is older than their first cut
+    private List<Pending> cutAll(
+            Call<CutRequest, CutResponse> call,
+            List<Pending> ranges,
+            List<Cut> done,
+            Deadline deadline) {
+        record Sent(Pending keys, CompletableFuture<Part<CutResponse>> response) {}
+        Deque<Pending> waiting = new ArrayDeque<>(ranges);
+        Deque<Sent> inFlight = new ArrayDeque<>();
+        List<Pending> locked = new ArrayList<>();
+        while (!waiting.isEmpty() || !inFlight.isEmpty()) {
+            if (!waiting.isEmpty() && inFlight.size() < CUTS_IN_FLIGHT_MAX) {
+                Pending next = waiting.remove();
+                KeyRange held =
+                        execution
+                                .cache()
+                                .map()
+                                .at(next.range.start())
+                                .map(partition -> partition.range().intersection(next.range))
+                                .orElse(next.range);
+                from(held.end(), next.range)
+                        .ifPresent(rest -> waiting.add(new Pending(rest, next.first)));
+                inFlight.add(
+                        new Sent(
+                                new Pending(held, next.first),
+                                new LeadingPartRun<>(execution, call, deadline).run(held)));
+                continue;
+            }
+            Sent sent = inFlight.remove();
+            Part<CutResponse> part = BlockingWait.await(sent.response);
+            from(part.range().end(), sent.keys.range)
+                    .ifPresent(rest -> waiting.add(new Pending(rest, sent.keys.first)));
+            Cut cut = Cut.fromWire(part.range(), part.response());
+            long first = sent.keys.first == 0 ? cut.present() : sent.keys.first;
+            if (cut.closed() >= first) {
+                done.add(cut);
+            } else {
+                locked.add(new Pending(cut.range(), first));
+            }
         }
-        return cuts;
+        return locked;
     }
 
     private void awaitLocks(RetrySchedule retries, Deadline deadline) {
