@@ -6,20 +6,32 @@ import io.kvasir.model.Bytes;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.ChangeNodeRequest;
 import io.kvasir.proto.v1.ChangeNodeRequest.Change;
+import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
+import io.kvasir.proto.v1.DescribeZonesRequest;
+import io.kvasir.proto.v1.Diagnostics;
+import io.kvasir.proto.v1.GetDiagnosticsRequest;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.ListHotKeysRequest;
 import io.kvasir.proto.v1.ListHotKeysResponse;
 import io.kvasir.proto.v1.ListOperationsRequest;
+import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.MergePartitionsRequest;
 import io.kvasir.proto.v1.MovePartitionRequest;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.proto.v1.OperationResponse;
 import io.kvasir.proto.v1.PartitionStatus;
+import io.kvasir.proto.v1.RecoverClusterRequest;
+import io.kvasir.proto.v1.RecoverClusterResponse;
+import io.kvasir.proto.v1.RecoverPartitionsRequest;
+import io.kvasir.proto.v1.RecoverPartitionsResponse;
+import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.SplitPartitionRequest;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.TransferLeaderRequest;
+import io.kvasir.proto.v1.Zones;
 import java.util.List;
 import java.util.Optional;
 
@@ -136,6 +148,52 @@ public final class ClusterAdmin {
     /// Removes a stopped node that holds no replicas from the cluster.
     public Operation remove(String node) {
         return change(node, Change.REMOVE);
+    }
+
+    /// Returns whether the cluster is healthy, degraded or unavailable, with the reasons.
+    public HealthReport health() {
+        return calls.call(
+                MaintenanceGrpc.getCheckHealthMethod(),
+                CheckHealthRequest.getDefaultInstance(),
+                Kind.READ);
+    }
+
+    /// Returns the settings, metrics and recent log of a node or control plane that [#health()]
+    /// lists.
+    ///
+    /// @param role empty for the router that serves the call
+    public Diagnostics diagnostics(String role, String id) {
+        return calls.call(
+                MaintenanceGrpc.getGetDiagnosticsMethod(),
+                GetDiagnosticsRequest.newBuilder().setRole(role).setId(id).build(),
+                Kind.READ);
+    }
+
+    /// Describes the regions of a stretched cluster, and the zones of the leaders.
+    public Zones zones() {
+        return calls.call(
+                MaintenanceGrpc.getDescribeZonesMethod(),
+                DescribeZonesRequest.getDefaultInstance(),
+                Kind.READ);
+    }
+
+    /// Moves the partitions' leaders to one zone. An empty name ends the preference.
+    public Zones setLeaderZone(String zone) {
+        return calls.call(
+                MaintenanceGrpc.getSetLeaderZoneMethod(),
+                SetLeaderZoneRequest.newBuilder().setZone(zone).build(),
+                Kind.WRITE);
+    }
+
+    /// Previews or performs the recovery of control planes that have lost their state.
+    public RecoverClusterResponse recoverCluster(RecoverClusterRequest request) {
+        return calls.call(MaintenanceGrpc.getRecoverClusterMethod(), request, Kind.WRITE);
+    }
+
+    /// Previews or performs the replacement of partitions without a quorum, which can lose
+    /// acknowledged writes.
+    public RecoverPartitionsResponse recoverPartitions(RecoverPartitionsRequest request) {
+        return calls.call(MaintenanceGrpc.getRecoverPartitionsMethod(), request, Kind.WRITE);
     }
 
     private Operation change(String node, Change change) {

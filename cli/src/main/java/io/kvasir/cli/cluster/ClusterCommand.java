@@ -8,14 +8,17 @@ import io.kvasir.cli.option.WatchOption;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
 import io.kvasir.proto.v1.ControlPlaneMember;
 import io.kvasir.proto.v1.DescribeClusterResponse;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.NodeStatus;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.proto.v1.TlsStatus;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +26,13 @@ import picocli.CommandLine.Mixin;
 /// The `cluster` command, which shows the state of the whole cluster.
 @Command(
         name = "cluster",
-        description = "Inspect the cluster: status.",
+        description = "Inspect, diagnose or recover the cluster.",
+        subcommands = {
+            HealthCommand.class,
+            DebugBundleCommand.class,
+            LeaderZoneCommand.class,
+            RecoverClusterCommand.class
+        },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class ClusterCommand {
@@ -48,12 +57,31 @@ public final class ClusterCommand {
         return 0;
     }
 
+    /// Empty if the servers' release has no health check.
+    private static Optional<HealthReport> health(KvasirClient client) {
+        try {
+            return Optional.of(client.admin().health());
+        } catch (KvasirException e) {
+            if (HealthCommand.isTransient(e)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
     private void show(KvasirClient client, Output output) {
+        Optional<HealthReport> health = health(client);
+        if (!output.isJson()) {
+            health.ifPresent(report -> screen.out().println(HealthCommand.text(report) + "\n"));
+        }
         DescribeClusterResponse cluster = client.describeCluster();
         List<Operation> running =
                 client.admin().operations().stream().filter(each -> !each.getEnded()).toList();
         if (output.isJson()) {
-            screen.out().println(JsonItems.written(json -> write(json, cluster, running.size())));
+            screen.out()
+                    .println(
+                            JsonItems.written(
+                                    json -> write(json, cluster, running.size(), health)));
         } else {
             print(cluster, running, output);
         }
@@ -162,7 +190,11 @@ public final class ClusterCommand {
                 + (scarce ? ", memory for " + node.getReplicasRoom() + " more replicas" : "");
     }
 
-    private static void write(JsonGenerator json, DescribeClusterResponse cluster, int running)
+    private static void write(
+            JsonGenerator json,
+            DescribeClusterResponse cluster,
+            int running,
+            Optional<HealthReport> health)
             throws IOException {
         json.writeStartObject();
         json.writeArrayFieldStart("nodes");
@@ -214,6 +246,10 @@ public final class ClusterCommand {
             json.writeString(reason);
         }
         json.writeEndArray();
+        if (health.isPresent()) {
+            json.writeFieldName("health");
+            json.writeRawValue(MessageJson.of(health.get().toBuilder().clearServers().build()));
+        }
         json.writeEndObject();
     }
 

@@ -9,6 +9,7 @@ import io.kvasir.proto.v1.Operation;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The base of the `kvasir node` subcommands that administer one node.
@@ -28,10 +29,14 @@ public abstract class NodeAdminCommand implements Callable<Integer> {
     abstract Operation order(ClusterAdmin admin, String id);
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         try (KvasirClient client = connection.open()) {
-            OperationPrinter.print(screen, output, order(client.admin(), node));
+            return run(client.admin(), node, screen);
         }
+    }
+
+    int run(ClusterAdmin admin, String id, Screen to) throws InterruptedException {
+        OperationPrinter.print(to, output, order(admin, id));
         return 0;
     }
 
@@ -41,8 +46,19 @@ public abstract class NodeAdminCommand implements Callable<Integer> {
             description = "Move all replicas off a node, and assign it no new ones.",
             mixinStandardHelpOptions = true)
     public static final class Drain extends NodeAdminCommand {
+        @Option(
+                names = "--wait",
+                description =
+                        "Wait until the node holds no replica; fail if its replicas have nowhere to go.")
+        private boolean waits;
+
         public Drain(Screen screen) {
             super(screen);
+        }
+
+        @Override
+        int run(ClusterAdmin admin, String id, Screen to) throws InterruptedException {
+            return waits ? new DrainWait(admin, id, to).run() : super.run(admin, id, to);
         }
 
         @Override

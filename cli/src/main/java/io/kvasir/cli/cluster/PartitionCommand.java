@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 /// leadership.
 @Command(
         name = "partition",
-        description = "Split, merge or move a partition, or transfer its leadership.",
+        description = "Split, merge, move or recover a partition, or transfer its leadership.",
+        subcommands = RecoverPartitionCommand.class,
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class PartitionCommand {

@@ -11,5 +11,6 @@ public final class LibraryLogs {
     public static void join() {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
+        RedactedLog.install();
     }
 }

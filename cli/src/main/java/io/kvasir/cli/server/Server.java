@@ -6,6 +6,7 @@ import io.kvasir.node.app.NodeConfig;
 import io.kvasir.node.app.StorageNode;
 import io.kvasir.router.app.Router;
 import io.kvasir.router.app.RouterConfig;
+import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.util.function.Function;
@@ -46,6 +47,7 @@ public record Server<C>(String name, Function<Settings, C> parse, Start<C> start
     public AutoCloseable startWith(Settings settings) throws IOException {
         C config = parse.apply(settings);
         settings.refuseUnknown();
+        ProcessRecord.addSettings(name, settings);
         return start.start(config);
     }
 }

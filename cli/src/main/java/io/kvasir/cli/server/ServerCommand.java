@@ -4,6 +4,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.settings.Settings;
 import java.nio.file.Path;
@@ -71,6 +72,7 @@ abstract class ServerCommand<C> implements Callable<Integer> {
                                                 + "): it can lose data and return wrong results"));
         if (!showOnly) {
             LibraryLogs.join();
+            ProcessRecord.addSettings(server.name(), settings);
             ProcessEnd.watchThreads();
             UntilStopped.run(
                     server.start().start(config),

@@ -15,6 +15,7 @@ import io.kvasir.proto.v1.ExecuteTransactionRequest;
 import io.kvasir.proto.v1.GetItemRequest;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ListGroupsRequest;
+import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.PutItemRequest;
 import io.kvasir.proto.v1.QueryRequest;
 import io.kvasir.proto.v1.RegionsGrpc;
@@ -58,6 +59,9 @@ public final class DirectTransport implements Transport {
                     ClusterGrpc.getMovePartitionMethod(),
                     ClusterGrpc.getTransferLeaderMethod(),
                     ClusterGrpc.getChangeNodeMethod(),
+                    MaintenanceGrpc.getRecoverClusterMethod(),
+                    MaintenanceGrpc.getRecoverPartitionsMethod(),
+                    MaintenanceGrpc.getSetLeaderZoneMethod(),
                     BackupsGrpc.getCreateBackupMethod(),
                     BackupsGrpc.getDeleteBackupMethod(),
                     BackupsGrpc.getUpdateRecoveryMethod(),

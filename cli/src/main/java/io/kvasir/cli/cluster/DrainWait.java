@@ -1,0 +1,114 @@
+package io.kvasir.cli.cluster;
+
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.client.ClusterAdmin;
+import io.kvasir.client.KvasirException;
+import io.kvasir.proto.v1.DescribeClusterResponse;
+import io.kvasir.proto.v1.NodeStatus;
+import io.kvasir.proto.v1.PartitionStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// A drain that lasts until its node can be stopped, across failovers of the control plane.
+record DrainWait(ClusterAdmin admin, String node, Screen screen) {
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final int CONSECUTIVE_FAILURES_MAX = 5;
+
+    /// @return the exit status
+    int run() throws InterruptedException {
+        String shown = "";
+        int failures = 0;
+        while (true) {
+            try {
+                DescribeClusterResponse cluster = admin.describe();
+                Optional<NodeStatus> status =
+                        cluster.getNodesList().stream()
+                                .filter(each -> each.getNode().getId().equals(node))
+                                .findFirst();
+                if (status.isEmpty()) {
+                    screen.warn("the cluster has no node " + node);
+                    return 0;
+                }
+                if (!status.get().getDraining() && !shown.isEmpty()) {
+                    return fail("the drain of " + node + " was canceled");
+                }
+                if (!hasTargets(cluster, status.get(), regions())) {
+                    return fail(
+                            "the replicas of "
+                                    + node
+                                    + " have nowhere to go; add a node (in the same region, if the cluster is stretched)");
+                }
+                if (!status.get().getDraining()) {
+                    var _ = admin.drain(node);
+                }
+                long left = left(cluster, status.get());
+                if (left == 0 && status.get().getDraining()) {
+                    screen.err().println(node + " holds no replica");
+                    return 0;
+                }
+                String progress = "draining " + node + "; replicas left: " + left;
+                if (!progress.equals(shown)) {
+                    screen.err().println(progress);
+                }
+                shown = progress;
+                failures = 0;
+            } catch (KvasirException e) {
+                if (!HealthCommand.isTransient(e) || ++failures == CONSECUTIVE_FAILURES_MAX) {
+                    throw e;
+                }
+            }
+            Thread.sleep(POLL);
+        }
+    }
+
+    private int fail(String reason) {
+        screen.err().println("error: " + reason);
+        return 1;
+    }
+
+    /// Empty also if the servers' release has no regions.
+    private List<String> regions() {
+        try {
+            return admin.zones().getRegionsList();
+        } catch (KvasirException e) {
+            if (HealthCommand.isTransient(e)) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    /// A node that a new leader has not heard from yet counts as a target.
+    static boolean hasTargets(
+            DescribeClusterResponse cluster, NodeStatus from, List<String> regions) {
+        String zone = from.getNode().getZone();
+        List<NodeStatus> targets =
+                cluster.getNodesList().stream()
+                        .filter(each ->
+                                !each.getDraining() && (each.getAlive() || !each.hasReplicas()))
+                        .filter(each ->
+                                !regions.contains(zone) || each.getNode().getZone().equals(zone))
+                        .toList();
+        return cluster.getPartitionsList().stream()
+                .filter(partition -> isOn(partition, from))
+                .allMatch(partition -> targets.stream().anyMatch(to -> !isOn(partition, to)));
+    }
+
+    /// A node deletes a replica only after its successor has joined. A silent node reports nothing,
+    /// so the successors must have caught up.
+    static long left(DescribeClusterResponse cluster, NodeStatus from) {
+        long assigned =
+                cluster.getPartitionsList().stream()
+                        .filter(each ->
+                                isOn(each, from)
+                                        || (!from.getAlive() && each.getLaggingCount() > 0))
+                        .count();
+        return Math.max(assigned, from.getAlive() ? from.getReplicas() : 0);
+    }
+
+    private static boolean isOn(PartitionStatus partition, NodeStatus node) {
+        return partition.getPartition().getReplicasList().stream()
+                .anyMatch(each -> each.startsWith(node.getNode().getId() + "."));
+    }
+}
