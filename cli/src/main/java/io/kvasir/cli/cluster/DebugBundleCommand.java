@@ -1,5 +1,6 @@
 package io.kvasir.cli.cluster;
 
+import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ClusterAdmin;
 import io.kvasir.client.KvasirClient;
@@ -15,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import io.kvasir.cli.option.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

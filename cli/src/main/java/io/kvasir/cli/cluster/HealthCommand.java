@@ -1,6 +1,7 @@
 package io.kvasir.cli.cluster;
 
 import io.grpc.Deadline;
+import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
@@ -9,7 +10,6 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.HealthReport;
 import java.io.IOException;
-import io.kvasir.cli.option.Connection;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;

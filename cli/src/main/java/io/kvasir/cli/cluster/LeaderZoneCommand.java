@@ -1,5 +1,6 @@
 package io.kvasir.cli.cluster;
 
+import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
@@ -7,7 +8,6 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.Zones;
 import java.io.IOException;
-import io.kvasir.cli.option.Connection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,5 +1,6 @@
 package io.kvasir.cli.cluster;
 
+import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
@@ -9,7 +10,6 @@ import io.kvasir.proto.v1.RecoverPartitionsRequest;
 import io.kvasir.proto.v1.RecoverPartitionsResponse;
 import java.io.IOException;
 import java.io.PrintStream;
-import io.kvasir.cli.option.Connection;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -86,7 +86,7 @@ public record ClusterRecovery(
         long newest = Math.max(map.getVersion(), version(own.getLast()));
         if (map.getVersion() < newest) {
             findings.addNotes(
-                    "the map has version %d and the nodes %d: check the tables' policies, tags and capacity, and create newer empty tables again"
+                    "the map has version %d and the nodes %d: check the tables' policies, tags, capacity and recovery periods, and create newer empty tables again"
                             .formatted(map.getVersion(), newest));
         }
         findings.setClusterId(cluster.toString())

@@ -76,6 +76,7 @@ final class RecoveredPartitions {
         }
         survivors.values().stream()
                 .map(Survivor::mostApplied)
+                .filter(each -> !isAbsorbed(each))
                 .sorted(byAuthority().reversed())
                 .forEach(this::place);
         gaps().forEach(gap -> fill(gap, map));
@@ -95,10 +96,19 @@ final class RecoveredPartitions {
 
     /// Where ranges overlap, the loser was merged away or has not applied a split.
     private Comparator<Survivor> byAuthority() {
-        return Comparator.comparing((Survivor each) -> !each.report().hasSeal())
-                .thenComparing(this::hasLeader)
+        return Comparator.comparing(this::hasLeader)
+                .thenComparing(each -> !each.report().hasSeal())
                 .thenComparingLong(each -> each.detail().getVersion())
                 .thenComparing(Survivor::partition);
+    }
+
+    private boolean isAbsorbed(Survivor right) {
+        Seal seal = right.report().getSeal();
+        return right.report().hasSeal()
+                && survivors.getOrDefault(new PartitionId(seal.getInto()), List.of()).stream()
+                        .anyMatch(left ->
+                                left.epoch().value() > seal.getIntoEpoch()
+                                        && left.range().overlaps(right.range()));
     }
 
     private boolean hasLeader(Survivor survivor) {

@@ -109,6 +109,7 @@ final class RecoveredTable {
                                     ? known.toBuilder().setState(ruled.getState()).build()
                                     : ruled);
             if (ruled.getState() == IndexState.INDEX_CREATING
+                    && rules.getWriteMode() != WriteMode.WRITE_MODE_FILLING
                     && table.getState() == TableState.CREATING) {
                 // Only a table in use has a backfill, which a new table would skip.
                 table.setState(TableState.ACTIVE);
@@ -149,6 +150,11 @@ final class RecoveredTable {
         ManagedState.Builder managed = table.getManagedBuilder();
         if (rules.getWriteMode() != WriteMode.WRITE_MODE_FILLING) {
             managed.clearFill();
+        } else if (managed.getFill().isEmpty()) {
+            findings.addRisks(
+                    "table "
+                            + table.getName()
+                            + " is an unfinished restore or import, and will lack items");
         }
         if (rules.getWriteMode() == WriteMode.WRITE_MODE_FROZEN
                 && table.getState() != TableState.DELETING) {

@@ -204,7 +204,9 @@ public final class ClusterState {
         for (TableEntry entry : tables.values()) {
             Table table = entry.table();
             if (GlobalKey.keyspaceRange(table.keyspace()).overlaps(range)) {
-                names.add(table.name().value());
+                names.add(
+                        table.name()
+                                + (table.managed().fill().isPresent() ? " (being filled)" : ""));
             }
             for (Index index : table.indexes()) {
                 if (index.isGlobal() && GlobalKey.keyspaceRange(index.keyspace()).overlaps(range)) {

@@ -10,6 +10,7 @@ import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Counters;
@@ -59,6 +60,11 @@ final class SmallCluster {
     private final Set<NodeId> silent = new HashSet<>();
     private final Map<NodeId, Level> levels = new HashMap<>();
     private ClusterState state = ClusterState.EMPTY;
+    private ZonePolicy zones = ZonePolicy.NONE;
+
+    void zones(ZonePolicy policy) {
+        zones = policy;
+    }
 
     ClusterState state() {
         return state;
@@ -152,7 +158,7 @@ final class SmallCluster {
             }
         }
         return new ClusterSnapshot(
-                state, observed, NOW_NANOS, SILENCE_MAX, Instant.EPOCH.plusNanos(NOW_NANOS));
+                state, observed, NOW_NANOS, SILENCE_MAX, Instant.EPOCH.plusNanos(NOW_NANOS), zones);
     }
 
     private NodeId leader(PartitionEntry entry) {
