@@ -2,6 +2,7 @@ package io.kvasir.jobs;
 
 import io.kvasir.model.error.RequestFailedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,18 @@ public final class JobRunner implements AutoCloseable {
     private static final Duration RENEWAL = Duration.ofSeconds(2);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    private record Kind(JobHandler handler, Semaphore slots) {}
+    private static final int PROMPT_JOBS = 3;
+    private static final long HANDICAP_MILLIS_PER_JOB = 500;
+    private static final long HANDICAP_MILLIS_MAX = 3000;
+
+    private record Kind(JobHandler handler, int concurrencyMax, Semaphore slots) {
+        /// A busy router leaves a due job to the others for this long, which spreads endless jobs.
+        long handicapMillis() {
+            int running = concurrencyMax - slots.availablePermits();
+            return Math.clamp(
+                    (running - PROMPT_JOBS) * HANDICAP_MILLIS_PER_JOB, 0, HANDICAP_MILLIS_MAX);
+        }
+    }
 
     private final Jobs jobs;
     private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
@@ -38,16 +50,16 @@ public final class JobRunner implements AutoCloseable {
 
     /// @param concurrencyMax the number of jobs of this kind that this router runs at a time
     public void register(String kind, int concurrencyMax, JobHandler handler) {
-        kinds.put(kind, new Kind(handler, new Semaphore(concurrencyMax)));
+        kinds.put(kind, new Kind(handler, concurrencyMax, new Semaphore(concurrencyMax)));
     }
 
     public void start() {
         threads.execute(this::poll);
     }
 
-    /// The number of jobs that this router is running.
-    public int running() {
-        return leases.size();
+    /// The jobs that this router is running.
+    public List<Job> running() {
+        return leases.stream().map(Lease::job).toList();
     }
 
     private void poll() {
@@ -66,7 +78,9 @@ public final class JobRunner implements AutoCloseable {
 
     private void offer(Job job) {
         Kind kind = kinds.get(job.kind());
-        if (kind == null || !kind.slots.tryAcquire()) {
+        if (kind == null
+                || !job.isDueAt(jobs.now().minusMillis(kind.handicapMillis()))
+                || !kind.slots.tryAcquire()) {
             return;
         }
         threads.execute(() -> {
