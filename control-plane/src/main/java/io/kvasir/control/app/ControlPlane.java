@@ -6,8 +6,10 @@ import io.kvasir.control.capacity.CapacityShares;
 import io.kvasir.control.capacity.HotKeys;
 import io.kvasir.control.console.Console;
 import io.kvasir.control.console.ConsoleLogin;
+import io.kvasir.control.console.DataAccess;
 import io.kvasir.control.console.Documents;
 import io.kvasir.control.console.HeatRecorder;
+import io.kvasir.control.console.RouterLinks;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.reconcile.LiveCluster;
@@ -25,6 +27,7 @@ import io.kvasir.control.service.TableSizes;
 import io.kvasir.control.service.TableWaits;
 import io.kvasir.control.service.TablesService;
 import io.kvasir.control.service.TlsReports;
+import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
@@ -83,6 +86,7 @@ public final class ControlPlane implements AutoCloseable {
             ServerTls tls,
             TlsReports tlsReports,
             Servers servers,
+            RouterLinks routers,
             PeerClient client,
             ControlStateMachine stateMachine,
             RatisReplicationServer replication,
@@ -167,6 +171,7 @@ public final class ControlPlane implements AutoCloseable {
                 tls,
                 new TlsReports(config.id(), tls::status),
                 new Servers(cluster, addresses, own, tls.credentials()),
+                new RouterLinks(),
                 client,
                 stateMachine,
                 replication,
@@ -256,6 +261,7 @@ public final class ControlPlane implements AutoCloseable {
         ControlMetrics.bindNodesWanted(parts.meters(), parts.cluster(), config.replicationFactor());
         AdminServer admin = admin(parts, console, closing);
         closing.add(publisher);
+        closing.add(parts.routers());
         form(parts, peersService, closing);
         rpc.setServing(true);
         return new ControlPlane(parts, closing, rpc, admin);
@@ -307,8 +313,19 @@ public final class ControlPlane implements AutoCloseable {
                         parts.gate(),
                         parts.config().id(),
                         parts.peers().stream().map(Peer::id).toList(),
+                        () ->
+                                ClusterHealth.of(parts.cluster().snapshot(), reconciler.limits())
+                                        .toBuilder()
+                                        .addAllServers(parts.servers().list())
+                                        .build(),
                         System::nanoTime);
-        return new Console(parts.gate(), documents, parts.client()::showConsole);
+        parts.servers().listRouters(parts.routers()::routers);
+        return new Console(
+                parts.gate(),
+                documents,
+                parts.client()::showConsole,
+                parts.routers(),
+                DataAccess.of(parts.config().users().isPresent(), parts.config().consoleData()));
     }
 
     private static List<BindableService> services(
@@ -362,6 +379,7 @@ public final class ControlPlane implements AutoCloseable {
                         parts.servers(),
                         reconciler.limits()),
                 parts.servers().own(),
+                parts.routers(),
                 peersService);
     }
 

@@ -11,6 +11,7 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.placement.plan.Rejection;
 import io.kvasir.model.cluster.Node;
+import io.kvasir.proto.v1.HealthReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +23,13 @@ import java.util.Optional;
 /// The cluster overview document: members, totals, nodes, tables, operations and the last plan's
 /// rejections. Lists are truncated to the fullest or most recent entries.
 record ClusterDocument(
-        ClusterSnapshot snapshot, History operations, Plan plan, Duration planning, Members members)
+        ClusterSnapshot snapshot,
+        TablesDocument tables,
+        HealthReport report,
+        History operations,
+        Plan plan,
+        Duration planning,
+        Members members)
         implements Json {
     private static final int NODES_SHOWN_MAX = 500;
     private static final int OPERATIONS_SHOWN_MAX = 100;
@@ -43,6 +50,11 @@ record ClusterDocument(
             double reads,
             double writes) {
         static final Figures NONE = new Figures(0, 0, 0, NodeCapacity.UNKNOWN, 0, 0);
+
+        /// The part of its last report that still holds for a silent node.
+        Figures withoutLoad() {
+            return new Figures(replicas, 0, stored, capacity, 0, 0);
+        }
 
         static Figures of(NodeReport report) {
             int leaders = 0;
@@ -74,7 +86,9 @@ record ClusterDocument(
         json.writeNumberField("mapVersion", snapshot.state().version());
         json.writeNumberField("partitions", snapshot.state().partitions().size());
         writeNodes(json);
-        new TablesDocument(snapshot).to(json);
+        tables.to(json);
+        json.writeFieldName("health");
+        json.writeRawValue(ProtoJson.print(report));
         writeOperations(json);
         writePlan(json);
         json.writeEndObject();
@@ -91,7 +105,10 @@ record ClusterDocument(
                     new Shown(
                             node,
                             health,
-                            report.map(Figures::of).orElse(Figures.NONE),
+                            report.map(Figures::of)
+                                    .map(last ->
+                                            health == NodeHealth.ALIVE ? last : last.withoutLoad())
+                                    .orElse(Figures.NONE),
                             report.map(this::silentMillis).orElse(-1L)));
         }
         json.writeNumberField("nodeCount", nodes.size());
@@ -128,7 +145,7 @@ record ClusterDocument(
         NodeCapacity capacity = figures.capacity();
         json.writeNumberField("diskBytes", capacity.diskBytes());
         json.writeNumberField("diskFreeBytes", capacity.diskFreeBytes());
-        if (capacity.cpuLoad().isPresent()) {
+        if (each.health() == NodeHealth.ALIVE && capacity.cpuLoad().isPresent()) {
             json.writeNumberField("cpuLoad", capacity.cpuLoad().getAsDouble());
         }
         json.writeNumberField("readUnits", figures.reads());

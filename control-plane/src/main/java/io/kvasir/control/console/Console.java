@@ -1,20 +1,30 @@
 package io.kvasir.control.console;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.control.service.LeaderGate;
 import io.kvasir.model.Bytes;
+import io.kvasir.proto.HealthReports;
 import io.kvasir.runtime.http.Page;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The web console's pages and JSON API. Every control plane serves it; followers forward API
-/// requests to the leader.
+/// The web console's pages and JSON API. Every control plane serves it; followers forward requests
+/// for documents about nodes and tables to the leader.
 public final class Console implements Page.Source {
+    static final String LOGIN = "/console/login";
+
+    private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
+    private static final Pattern ASSET = Pattern.compile("/console/([a-z]+\\.(css|js|svg))");
     private static final String API = "/console/api/";
 
     /// Same-origin content only: no inline scripts, external hosts or framing.
@@ -27,16 +37,20 @@ public final class Console implements Page.Source {
                     "X-Content-Type-Options",
                     "nosniff",
                     "Referrer-Policy",
-                    "no-referrer",
+                    "same-origin",
                     "Cache-Control",
-                    "no-cache");
+                    "no-store");
 
     private static final Map<String, String> TYPES =
             Map.of(
-                    "index.html", "text/html; charset=utf-8",
-                    "console.html", "text/html; charset=utf-8",
-                    "console.css", "text/css; charset=utf-8",
-                    "console.js", "text/javascript; charset=utf-8");
+                    "html",
+                    "text/html",
+                    "css",
+                    "text/css",
+                    "js",
+                    "text/javascript",
+                    "svg",
+                    "image/svg+xml");
 
     /// A client that forwards a request to the leader.
     @FunctionalInterface
@@ -47,33 +61,87 @@ public final class Console implements Page.Source {
     private final LeaderGate gate;
     private final Documents documents;
     private final Peers peers;
+    private final RouterLinks routers;
+    private final DataAccess access;
 
-    public Console(LeaderGate gate, Documents documents, Peers peers) {
+    public Console(
+            LeaderGate gate,
+            Documents documents,
+            Peers peers,
+            RouterLinks routers,
+            DataAccess access) {
+        this.routers = routers;
+        this.access = access;
         this.gate = gate;
         this.documents = documents;
         this.peers = peers;
     }
 
     @Override
+    public Optional<Page> get(Page.Request request) {
+        if (!request.path().startsWith(API)) {
+            return Page.Source.super.get(request);
+        }
+        String name = request.path().substring(API.length());
+        ApiResponse response =
+                request.body().isPresent()
+                        ? DataCalls.call(name, request, access, routers)
+                        : document(name, request);
+        return Optional.of(
+                new Page(response.status(), "application/json", response.json(), HEADERS));
+    }
+
+    @Override
     public Optional<Page> get(String path, Map<String, List<String>> query) {
+        Matcher asset = ASSET.matcher(path);
         return switch (path) {
-            case "/" -> Optional.of(resource("index.html"));
-            case "/console", "/console/" -> Optional.of(resource("console.html"));
-            case "/console/console.css" -> Optional.of(resource("console.css"));
-            case "/console/console.js" -> Optional.of(resource("console.js"));
-            default ->
-                    path.startsWith(API)
-                            ? Optional.of(document(path.substring(API.length()), query))
-                            : Optional.empty();
+            case "/" -> resource("index.html");
+            case "/console", "/console/" -> resource("console.html");
+            case "/console/uplot.js" -> resource(UPLOT + "uPlot.esm.js");
+            case "/console/uplot.css" -> resource(UPLOT + "uPlot.min.css");
+            case LOGIN ->
+                    Optional.of(
+                            new Page(
+                                    303,
+                                    "text/plain",
+                                    Bytes.EMPTY,
+                                    Map.of("Location", "/console/")));
+            default -> asset.matches() ? resource(asset.group(1)) : Optional.empty();
         };
     }
 
-    private Page document(String name, Map<String, List<String>> query) {
-        Map<String, String> first = new TreeMap<>();
-        query.forEach(
-                (key, values) -> values.stream().findFirst().ifPresent(v -> first.put(key, v)));
-        ApiResponse answer = answer(name, first);
-        return new Page(answer.status(), "application/json", answer.json(), HEADERS);
+    private ApiResponse document(String name, Page.Request request) {
+        Map<String, String> query = new TreeMap<>();
+        request.query()
+                .forEach((key, values) ->
+                        values.stream().findFirst().ifPresent(v -> query.put(key, v)));
+        Json local =
+                switch (name) {
+                    case "session" -> json -> writeSession(json, request);
+                    case "traffic" ->
+                            json ->
+                                    routers.traffic()
+                                            .write(
+                                                    json,
+                                                    query.getOrDefault("table", ""),
+                                                    Instant.now());
+                    case "routers" ->
+                            json ->
+                                    json.writeRawValue(
+                                            routers.reports().stream()
+                                                    .map(ProtoJson::print)
+                                                    .collect(Collectors.joining(",", "[", "]")));
+                    default -> null;
+                };
+        return local == null ? answer(name, query) : new ApiResponse(200, local.written());
+    }
+
+    private void writeSession(JsonGenerator json, Page.Request request) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("user", request.login().map(Page.Login::user).orElse(""));
+        json.writeBooleanField("hasUsers", access == DataAccess.LOGIN);
+        json.writeStringField("dataDenial", access.denial(request).orElse(""));
+        json.writeEndObject();
     }
 
     private ApiResponse answer(String name, Map<String, String> query) {
@@ -81,9 +149,19 @@ public final class Console implements Page.Source {
             return documents.get(name, query);
         }
         Optional<String> leader = gate.leader();
-        return leader.isPresent()
-                ? peers.ask(leader.get(), name, query)
-                : ApiResponse.failed(503, "the control plane has no leader");
+        return leader.isPresent() ? peers.ask(leader.get(), name, query) : withoutLeader();
+    }
+
+    private static ApiResponse withoutLeader() {
+        Json document =
+                json -> {
+                    json.writeStartObject();
+                    json.writeStringField("error", "the control plane has no leader");
+                    json.writeFieldName("health");
+                    json.writeRawValue(ProtoJson.print(HealthReports.withoutControlPlane()));
+                    json.writeEndObject();
+                };
+        return new ApiResponse(503, document.written());
     }
 
     /// Serves a request forwarded by a control plane that believes this one is the leader.
@@ -93,13 +171,13 @@ public final class Console implements Page.Source {
                 : ApiResponse.failed(503, "the control plane is electing a leader");
     }
 
-    private static Page resource(String name) {
+    private static Optional<Page> resource(String name) {
         try (@Nullable InputStream in = Console.class.getResourceAsStream(name)) {
             if (in == null) {
-                throw new IllegalStateException("resource " + name + " is missing");
+                return Optional.empty();
             }
-            String type = TYPES.getOrDefault(name, "application/octet-stream");
-            return new Page(200, type, Bytes.ofOwned(in.readAllBytes()), HEADERS);
+            String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1)) + "; charset=utf-8";
+            return Optional.of(new Page(200, type, Bytes.ofOwned(in.readAllBytes()), HEADERS));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

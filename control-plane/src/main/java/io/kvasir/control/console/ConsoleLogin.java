@@ -1,5 +1,7 @@
 package io.kvasir.control.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.kvasir.access.audit.AuditEvent;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.audit.AuditLog;
@@ -17,6 +19,7 @@ import io.kvasir.runtime.settings.SettingsException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,13 +74,12 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
 
     @Override
     public Optional<Page> get(Page.Request request) {
-        return rejection(request).or(() -> console.get(request));
-    }
 
-    private Optional<Page> rejection(Page.Request request) {
         Users current = users.current();
-        if (request.authorization().isEmpty() && decide(current.anonymous(), request).isAllowed()) {
-            return Optional.empty();
+        if (request.authorization().isEmpty()
+                && !request.path().equals(Console.LOGIN)
+                && decide(current.anonymous(), request).isAllowed()) {
+            return console.get(request);
         }
         if (!request.secure() && !request.peer().isLoopbackAddress()) {
             // A challenge would make the browser send the secret in plain text.
@@ -99,13 +101,18 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
         }
         Decision decision = decide(user.get(), request);
         return decision.isAllowed()
-                ? Optional.empty()
+                ? console.get(request.by(new Page.Login(user.get().name(), accessKeyId(request))))
                 : reject(
                         request,
                         user.get().name(),
                         ErrorCode.PERMISSION_DENIED,
                         FORBIDDEN,
                         decision.message());
+    }
+
+    private static String accessKeyId(Page.Request authenticated) {
+        String pair = authenticated.header("authorization").substring("Basic ".length()).strip();
+        return new String(Base64.getDecoder().decode(pair), UTF_8).split(":", 2)[0];
     }
 
     private Decision decide(User user, Page.Request request) {

@@ -6,7 +6,9 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.LeaderGate;
+import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.Bytes;
+import io.kvasir.proto.v1.HealthReport;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// A cache of the leader's console documents. Each is kept for one second or four times its build
 /// time, whichever is longer, so the cost does not grow with the number of browsers.
@@ -29,6 +32,7 @@ public final class Documents {
     private final HeatRecorder heat;
     private final LeaderGate gate;
     private final String self;
+    private final Supplier<HealthReport> health;
     private final List<String> members;
     private final LongSupplier nanoClock;
     private final SequencedMap<CacheKey, CacheEntry> kept = new LinkedHashMap<>();
@@ -45,7 +49,9 @@ public final class Documents {
             LeaderGate gate,
             String self,
             List<String> members,
+            Supplier<HealthReport> health,
             LongSupplier nanoClock) {
+        this.health = health;
         this.cluster = cluster;
         this.reconciler = reconciler;
         this.heat = heat;
@@ -66,8 +72,23 @@ public final class Documents {
         return switch (document) {
             case "cluster", "heat", "partitions" ->
                     new ApiResponse(200, cached(new CacheKey(document, question)));
+            case "table" -> table(query.getOrDefault("name", ""));
             default -> ApiResponse.failed(404, "there is no document '" + document + "'");
         };
+    }
+
+    private ApiResponse table(String name) {
+        ClusterSnapshot snapshot = cluster.snapshot();
+        return snapshot.state().tables().values().stream()
+                .map(TableEntry::table)
+                .filter(table -> table.name().value().equals(name))
+                .findFirst()
+                .map(table -> new ApiResponse(200, tables(snapshot).of(table).written()))
+                .orElseGet(() -> ApiResponse.failed(404, "there is no table '" + name + "'"));
+    }
+
+    private TablesDocument tables(ClusterSnapshot snapshot) {
+        return new TablesDocument(snapshot, cluster.consumed().at(snapshot.nowNanos()));
     }
 
     private static Query question(Map<String, String> query) {
@@ -121,6 +142,8 @@ public final class Documents {
             default ->
                     new ClusterDocument(
                             snapshot,
+                            tables(snapshot),
+                            health.get(),
                             reconciler.operations(),
                             reconciler.lastPlan(),
                             reconciler.planning(),

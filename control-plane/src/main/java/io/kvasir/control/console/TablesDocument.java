@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.reconcile.ConsumedUnits;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.key.GlobalKey;
@@ -13,19 +14,24 @@ import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSize;
+import io.kvasir.proto.ClusterCodec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
-/// The tables document: size and throughput of each table and global index. Nodes measure whole
-/// partitions, so figures for a partition with several tables are reported separately as `shared`;
-/// each table's part of them is unknown.
-record TablesDocument(ClusterSnapshot snapshot) implements Json {
+/// The tables document: size and throughput of each table and global index. `readUnits` and
+/// `writeUnits` are its own; `own` and `shared` sum the partitions that it has alone or with
+/// others.
+record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates> consumed)
+        implements Json {
     private static final int TABLES_SHOWN_MAX = 500;
+    private static final String JOBS_TABLE = "kvasir.jobs";
 
     private record Sum(long bytes, double reads, double writes) {
         static final Sum NONE = new Sum(0, 0, 0);
@@ -67,12 +73,9 @@ record TablesDocument(ClusterSnapshot snapshot) implements Json {
         TablesByKey byKey = new TablesByKey(snapshot.state());
         List<Shown> tables = new ArrayList<>();
         for (TableEntry entry : snapshot.state().tables().values()) {
-            Table table = entry.table();
-            tables.add(shown(new Named(table, Optional.empty()), byKey));
-            table.indexes().stream()
-                    .filter(Index::isGlobal)
-                    .map(index -> shown(new Named(table, Optional.of(index)), byKey))
-                    .forEach(tables::add);
+            if (!entry.table().name().value().equals(JOBS_TABLE)) {
+                tables.addAll(shown(entry.table(), byKey));
+            }
         }
         json.writeNumberField("tableCount", tables.size());
         if (tables.size() > TABLES_SHOWN_MAX) {
@@ -86,6 +89,39 @@ record TablesDocument(ClusterSnapshot snapshot) implements Json {
             write(json, each);
         }
         json.writeEndArray();
+    }
+
+    /// The document of one table: its definition, and the figures of itself and its global indexes.
+    Json of(Table table) {
+        return json -> {
+            json.writeStartObject();
+            json.writeFieldName("table");
+            Table sized =
+                    table.with(
+                            table.indexes().stream()
+                                    .map(index ->
+                                            index.with(
+                                                    snapshot.size(table, index),
+                                                    OptionalLong.empty()))
+                                    .toList());
+            json.writeRawValue(
+                    ProtoJson.print(ClusterCodec.toWire(sized).toBuilder().clearManaged().build()));
+            json.writeBooleanField("restored", table.managed().restoreSummary().isPresent());
+            json.writeArrayFieldStart("figures");
+            for (Shown each : shown(table, new TablesByKey(snapshot.state()))) {
+                write(json, each);
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        };
+    }
+
+    private List<Shown> shown(Table table, TablesByKey byKey) {
+        return Stream.concat(
+                        Stream.of(Optional.<Index>empty()),
+                        table.indexes().stream().filter(Index::isGlobal).map(Optional::of))
+                .map(index -> shown(new Named(table, index), byKey))
+                .toList();
     }
 
     /// A partition counts as the table's own if it holds no other table.
@@ -135,6 +171,10 @@ record TablesDocument(ClusterSnapshot snapshot) implements Json {
             json.writeNumberField("items", each.size().get().items());
             json.writeNumberField("itemBytes", each.size().get().bytes());
         }
+        ConsumedUnits.Rates rates =
+                consumed.getOrDefault(each.named().keyspace().value(), ConsumedUnits.Rates.NONE);
+        json.writeNumberField("readUnits", rates.reads());
+        json.writeNumberField("writeUnits", rates.writes());
         write(json, "own", each.own());
         write(json, "shared", each.shared());
         json.writeEndObject();

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 /// The holder of the leader's observed state. It is reset on each election, because earlier reports
 /// are stale.
 public final class LiveCluster {
+    private final ConsumedUnits consumed = new ConsumedUnits();
     private final Supplier<ClusterState> state;
     private final Duration silenceMax;
     private final LongSupplier nanoClock;
@@ -77,5 +78,9 @@ public final class LiveCluster {
                 silenceMax,
                 wallClock.instant(),
                 zones);
+    }
+
+    public ConsumedUnits consumed() {
+        return consumed;
     }
 }

@@ -71,6 +71,8 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
                     admit(request, report);
                     cluster.recordReport(report);
                     hotKeys.record(request.getHotKeysList(), report.atNanos());
+                    cluster.consumed()
+                            .record(report.node().id(), request.getUsesList(), report.atNanos());
                     heartbeats.increment();
                     ClusterSnapshot snapshot = cluster.snapshot();
                     if (snapshot.state().isRecovering()) {

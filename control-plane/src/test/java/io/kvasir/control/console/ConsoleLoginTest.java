@@ -57,9 +57,11 @@ class ConsoleLoginTest {
                 new Page.Request(
                         "/console/api/tables",
                         Map.of(),
-                        header,
+                        header.map(value -> Map.of("authorization", value)).orElse(Map.of()),
+                        Optional.empty(),
                         InetAddress.ofLiteral(peer),
-                        isSecure);
+                        isSecure,
+                        Optional.empty());
         try (var login =
                 ConsoleLogin.open(
                         (_, _) -> Optional.of(Page.text(200, "tables")),

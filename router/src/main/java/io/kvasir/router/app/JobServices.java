@@ -2,6 +2,7 @@ package io.kvasir.router.app;
 
 import io.grpc.BindableService;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.TableJobStore;
@@ -22,6 +23,7 @@ import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.settings.SettingsException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -30,6 +32,7 @@ final class JobServices {
     private final Archives archives;
     private final Backups backups;
     private final Transfers transfers;
+    private final JobRunner runner;
     private final MultiRegion regions;
     private final StrongTables strong;
     private final TableAdmin tables;
@@ -51,7 +54,7 @@ final class JobServices {
         } catch (InvalidArgumentException e) {
             throw new SettingsException(String.valueOf(e.getMessage()));
         }
-        JobRunner runner = new JobRunner(jobs);
+        runner = new JobRunner(jobs);
         backups.start(runner, registry);
         transfers = new Transfers(core, jobs, archives, backups.points());
         transfers.register(runner);
@@ -72,6 +75,10 @@ final class JobServices {
                 new BackupsService(backups, dispatcher),
                 new RegionsService(regions.tables(), strong, tables, region, dispatcher),
                 regions.service(operations::handleForwarded));
+    }
+
+    List<Job> running() {
+        return runner.running();
     }
 
     Features features() {

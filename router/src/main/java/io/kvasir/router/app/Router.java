@@ -12,6 +12,8 @@ import io.kvasir.router.access.TableWarnings;
 import io.kvasir.router.auth.Authenticator;
 import io.kvasir.router.auth.CredentialsFile;
 import io.kvasir.router.cache.RouterCache;
+import io.kvasir.router.console.ConsoleLink;
+import io.kvasir.router.console.RouterReports;
 import io.kvasir.router.dynamodb.DynamoDbEndpoint;
 import io.kvasir.router.dynamodb.Operations;
 import io.kvasir.router.dynamodb.TracedEndpoint;
@@ -37,6 +39,7 @@ import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.group.GroupService;
 import io.kvasir.routing.partiql.StatementService;
 import io.kvasir.routing.watch.TableWatches;
+import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.http.Page;
@@ -171,7 +174,8 @@ public final class Router implements AutoCloseable {
                         threads,
                         jobs,
                         access);
-        RpcServer grpc = startGrpc(shared, parts);
+        ConsoleLink console = parts.add(new ConsoleLink(config.security().users().isPresent()));
+        RpcServer grpc = startGrpc(shared, console, parts);
         AdminServer http =
                 AdminServer.start(
                         config.host(),
@@ -182,12 +186,20 @@ public final class Router implements AutoCloseable {
                         tls.http());
         parts.add(http);
         HttpServer dynamodb = parts.add(startDynamoDb(shared));
+        console.start(core.controlPlane().all(), reports(shared, registry, grpc, http));
         var _ = core.cache().watch(map -> grpc.setServing(map.isComplete()));
         grpc.setServing(core.map().isComplete());
         return new Router(config, core, grpc, http, dynamodb, parts).logAddresses();
     }
 
-    private static RpcServer startGrpc(Shared shared, Closing parts) {
+    private static RouterReports reports(
+            Shared shared, PrometheusMeterRegistry registry, RpcServer grpc, AdminServer http) {
+        InspectionService self = new InspectionService("router", shared.config.name(), registry);
+        self.listensOn(shared.config.host(), grpc.port(), http.port());
+        return new RouterReports(registry, self.server(), shared.jobs::running);
+    }
+
+    private static RpcServer startGrpc(Shared shared, ConsoleLink console, Closing parts) {
         RouterConfig config = shared.config;
         RoutingCore core = shared.core;
         CallDispatcher dispatcher =
@@ -220,6 +232,7 @@ public final class Router implements AutoCloseable {
                         config.grpcPort(),
                         Stream.concat(services, shared.jobs.grpc(dispatcher, shared.operations()))
                                 .map(shared::served)
+                                .map(console::offer)
                                 .toList(),
                         interceptors,
                         DataService.NEVER_BLOCKING,

@@ -1,5 +1,6 @@
 package io.kvasir.router.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -17,6 +18,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
+import io.kvasir.proto.internal.v1.ConsoleCall;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ChangeStream;
 import io.kvasir.proto.v1.CreateBackupResponse;
@@ -45,6 +47,10 @@ public final class AccessInterceptor implements ServerInterceptor {
     /// revoked key also fails on an open `Exchange`.
     static final Context.Key<Function<String, RequestGuard>> GUARDS = Context.key("guards");
 
+    /// Marks a call from the console, whose user a control plane has authenticated. No transport
+    /// sets it.
+    public static final Attributes.Key<ConsoleCall> CONSOLE = Attributes.Key.create("console");
+
     private static final String API = "grpc";
     private static final MethodRules RULES = new MethodRules();
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -70,8 +76,13 @@ public final class AccessInterceptor implements ServerInterceptor {
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null);
         @Nullable String authorization = headers.get(AUTHORIZATION);
+        @Nullable ConsoleCall console = call.getAttributes().get(CONSOLE);
         Function<String, RequestGuard> guards =
-                operation -> control.authenticate(new Origin(API, operation, peer), authorization);
+                operation ->
+                        console != null
+                                ? begin(console, operation)
+                                : control.authenticate(
+                                        new Origin(API, operation, peer), authorization);
         Optional<MethodRules.Rule<Q>> rule = RULES.of(call.getMethodDescriptor());
         if (rule.isPresent() && rule.get().check() == MethodRules.Check.ITEMS) {
             return Contexts.interceptCall(
@@ -92,6 +103,12 @@ public final class AccessInterceptor implements ServerInterceptor {
                         ? Contexts.interceptCall(
                                 Context.current().withValue(GUARDS, guards), guarded, headers, next)
                         : next.startCall(guarded, headers));
+    }
+
+    private RequestGuard begin(ConsoleCall call, String operation) {
+        Peer browser = new Peer(call.getPeer(), call.getSecure());
+        return control.begin(
+                new Origin("console", operation, browser), call.getAccessKeyId(), "TOTAL");
     }
 
     /// A call with one request.

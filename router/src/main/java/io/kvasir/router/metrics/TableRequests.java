@@ -4,6 +4,9 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.Errors;
+import io.kvasir.routing.request.BatchGetReply;
+import io.kvasir.routing.request.GetReply;
+import io.kvasir.routing.request.Page;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -38,7 +41,7 @@ final class TableRequests {
 
     private record Series(Timer latency, Counter throttled) {}
 
-    private record TableSeries(Series reads, Series writes) {}
+    private record TableSeries(Series reads, Series writes, Counter cached) {}
 
     private final MeterRegistry registry;
     private final LongSupplier nanoTime;
@@ -56,6 +59,7 @@ final class TableRequests {
         tables.forEach((table, removed) -> {
             if (!exists.test(table)) {
                 tables.remove(table);
+                registry.remove(removed.cached);
                 for (Series series : List.of(removed.reads, removed.writes)) {
                     registry.remove(series.latency);
                     registry.remove(series.throttled);
@@ -69,12 +73,18 @@ final class TableRequests {
             Kind kind, List<TableName> names, Supplier<CompletableFuture<T>> request) {
         long start = nanoTime.getAsLong();
         CompletableFuture<T> reply = request.get();
-        var _ = reply.whenComplete((_, failure) -> record(kind, names, start, failure));
+        var _ =
+                reply.whenComplete(
+                        (result, failure) -> record(kind, names, start, isCached(result), failure));
         return reply;
     }
 
     private void record(
-            Kind kind, List<TableName> names, long startNanos, @Nullable Throwable failure) {
+            Kind kind,
+            List<TableName> names,
+            long startNanos,
+            boolean cached,
+            @Nullable Throwable failure) {
         long nanos = nanoTime.getAsLong() - startNanos;
         boolean throttled =
                 failure != null
@@ -87,6 +97,9 @@ final class TableRequests {
             }
             if (table != null) {
                 Series series = kind == Kind.READ ? table.reads : table.writes;
+                if (cached) {
+                    table.cached.increment();
+                }
                 // Throttles are fast, and would make an overloaded table's latency look better.
                 if (throttled) {
                     series.throttled.increment();
@@ -97,6 +110,22 @@ final class TableRequests {
         }
     }
 
+    /// A batch does not say which of several tables the cache served.
+    private static boolean isCached(@Nullable Object result) {
+        return (result instanceof GetReply get && get.info().cached())
+                || (result instanceof Page page && page.info().cached())
+                || (result instanceof BatchGetReply batch
+                        && batch.info().cached()
+                        && batch.tables().size() == 1);
+    }
+
+    private Counter cached(TableName table) {
+        return Counter.builder("kvasir.table.requests.cached")
+                .description("Client reads that the cache served wholly or partly")
+                .tag("table", table.value())
+                .register(registry);
+    }
+
     private boolean hasRoomFor(TableName name) {
         return tables.size() < TABLES_MAX && exists.test(name);
     }
@@ -105,7 +134,10 @@ final class TableRequests {
     private synchronized @Nullable TableSeries register(TableName name) {
         return hasRoomFor(name)
                 ? tables.computeIfAbsent(
-                        name, _ -> new TableSeries(series(name, "read"), series(name, "write")))
+                        name,
+                        _ ->
+                                new TableSeries(
+                                        series(name, "read"), series(name, "write"), cached(name)))
                 : tables.get(name);
     }
 

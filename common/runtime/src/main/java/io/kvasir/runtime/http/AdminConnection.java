@@ -1,5 +1,6 @@
 package io.kvasir.runtime.http;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.runtime.tls.PortTls;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -8,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
@@ -18,15 +20,21 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,14 +48,28 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Pattern SLASHES = Pattern.compile("//+");
     private static final Page NOT_FOUND = Page.text(404, "no such page\n");
 
+    /// Fits an item and its previous values as JSON.
+    private static final int BODY_BYTES_MAX = 4 << 20;
+
+    /// Shared by all connections, because bodies arrive before authentication.
+    private static final Semaphore BODY_MEMORY = new Semaphore(4 * BODY_BYTES_MAX);
+
+    /// @param body null if the request has none, or it was discarded
+    private record Received(HttpRequest head, @Nullable ByteBuffer body) {}
+
     private final Channel channel;
     private final Function<Page.Request, Optional<Page>> pages;
     private final InetAddress peer;
     private final long timeoutMs;
 
     /// An empty element marks the end of the input.
-    private final BlockingQueue<Optional<HttpRequest>> requests =
+    private final BlockingQueue<Optional<Received>> requests =
             new ArrayBlockingQueue<>(PIPELINED_REQUESTS_MAX);
+
+    /// The memory of the one body that a connection may hold.
+    private final AtomicInteger bodyBytes = new AtomicInteger();
+
+    private @Nullable Received incomplete;
 
     /// @param timeout for the client to send its next request, and to read a response
     AdminConnection(
@@ -61,10 +83,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
     /// Blocks until the connection has ended.
     void serve() {
         try {
-            Optional<HttpRequest> next;
-            do {
-                next = requests.poll(timeoutMs, TimeUnit.MILLISECONDS);
-            } while (next != null && next.isPresent() && respond(next.get()));
+            boolean isOpen = true;
+            while (isOpen) {
+                isOpen = serveNext();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -73,8 +95,17 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     /// @return whether the connection stays open
-    private boolean respond(HttpRequest request) throws InterruptedException {
-        Page page = page(request);
+    private boolean serveNext() throws InterruptedException {
+        Optional<Received> next = requests.poll(timeoutMs, TimeUnit.MILLISECONDS);
+        return next != null && next.isPresent() && respond(next.get());
+    }
+
+    private boolean respond(Received received) throws InterruptedException {
+        HttpRequest request = received.head;
+        Page page = page(request, received.body);
+        if (received.body != null) {
+            BODY_MEMORY.release(bodyBytes.getAndSet(0));
+        }
         boolean keepAlive = request.decoderResult().isSuccess() && HttpUtil.isKeepAlive(request);
         HttpResponse response =
                 new DefaultFullHttpResponse(
@@ -89,12 +120,18 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
         return written.await(timeoutMs) && written.isSuccess() && keepAlive;
     }
 
-    private Page page(HttpRequest request) {
+    private Page page(HttpRequest request, @Nullable ByteBuffer body) {
         if (request.decoderResult().isFailure()) {
             return malformed(request.decoderResult().cause());
         }
-        if (!request.method().equals(HttpMethod.GET)) {
-            return NOT_FOUND;
+        if (body == null && !request.method().equals(HttpMethod.GET)) {
+            return jsonBytes(request) == 0
+                    ? NOT_FOUND
+                    : Page.text(
+                            413,
+                            "the body has more than "
+                                    + BODY_BYTES_MAX
+                                    + " bytes, or the server is busy\n");
         }
         String path;
         Map<String, List<String>> query;
@@ -109,13 +146,20 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
             return malformed(e);
         }
         try {
-            Optional<String> authorization =
-                    Optional.ofNullable(request.headers().get("Authorization"));
+            Map<String, String> headers = new HashMap<>();
+            request.headers()
+                    .forEach(header ->
+                            headers.putIfAbsent(
+                                    header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
+            Optional<Bytes> content =
+                    Optional.ofNullable(body).map(json -> Bytes.ofOwned(json.array()));
             boolean secure = PortTls.isSecure(channel);
-            return pages.apply(new Page.Request(path, query, authorization, peer, secure))
+            return pages.apply(
+                            new Page.Request(
+                                    path, query, headers, content, peer, secure, Optional.empty()))
                     .orElse(NOT_FOUND);
         } catch (RuntimeException e) {
-            LOG.warn("GET {} failed", path, e);
+            LOG.warn("{} {} failed", request.method(), path, e);
             return Page.text(500, "internal error; see the server's log\n");
         }
     }
@@ -124,11 +168,36 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
         return Page.text(400, "malformed request: " + cause.getMessage() + "\n");
     }
 
-    /// Request bodies are discarded.
+    /// The declared length of a POST request's JSON body; 0 for other requests.
+    private static long jsonBytes(HttpRequest request) {
+        return request.decoderResult().isSuccess()
+                        && request.method().equals(HttpMethod.POST)
+                        && request.headers().get("Content-Type", "").startsWith("application/json")
+                ? HttpUtil.getContentLength(request, 0L)
+                : 0;
+    }
+
+    /// Bodies other than JSON are discarded.
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
         if (message instanceof HttpRequest request) {
-            enqueue(Optional.of(request));
+            long bytes = jsonBytes(request);
+            if (bytes > 0
+                    && bytes <= BODY_BYTES_MAX
+                    && bodyBytes.get() == 0
+                    && BODY_MEMORY.tryAcquire((int) bytes)) {
+                bodyBytes.set((int) bytes);
+                incomplete = new Received(request, ByteBuffer.allocate((int) bytes));
+            } else {
+                enqueue(Optional.of(new Received(request, null)));
+            }
+        } else if (message instanceof HttpContent content
+                && incomplete != null
+                && incomplete.body != null) {
+            if (!incomplete.body.put(content.content().nioBuffer()).hasRemaining()) {
+                enqueue(Optional.of(incomplete));
+                incomplete = null;
+            }
         }
     }
 
@@ -143,6 +212,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         requests.clear();
+        BODY_MEMORY.release(bodyBytes.getAndSet(0));
         enqueue(Optional.empty());
     }
 
@@ -152,7 +222,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
         var _ = channel.close();
     }
 
-    private void enqueue(Optional<HttpRequest> request) {
+    private void enqueue(Optional<Received> request) {
         if (!requests.offer(request)) {
             var _ = channel.close();
         }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The response to a GET request.
+/// The response to a request.
 ///
 /// @param headers the headers other than `Content-Type`
 public record Page(int status, String contentType, Bytes body, Map<String, String> headers) {
@@ -16,20 +16,39 @@ public record Page(int status, String contentType, Bytes body, Map<String, Strin
                 status, "text/plain; version=0.0.4; charset=utf-8", Bytes.utf8(body), Map.of());
     }
 
-    /// A GET request.
+    /// An authenticated user.
+    public record Login(String user, String accessKeyId) {}
+
+    /// A GET request, or a POST request with a JSON body.
     ///
     /// @param query the values of each parameter
-    /// @param authorization the `Authorization` header, which is a secret
+    /// @param headers by name in lower case; they can hold secrets
+    /// @param body empty for GET
     /// @param secure whether the connection uses TLS
     public record Request(
             String path,
             Map<String, List<String>> query,
-            Optional<String> authorization,
+            Map<String, String> headers,
+            Optional<Bytes> body,
             InetAddress peer,
-            boolean secure) {
+            boolean secure,
+            Optional<Login> login) {
+        /// Returns the empty string for an absent header.
+        public String header(String name) {
+            return headers.getOrDefault(name, "");
+        }
+
+        public Optional<String> authorization() {
+            return Optional.ofNullable(headers.get("authorization"));
+        }
+
+        public Request by(Login user) {
+            return new Request(path, query, headers, body, peer, secure, Optional.of(user));
+        }
+
         @Override
         public String toString() {
-            return "GET " + path + " from " + peer.getHostAddress();
+            return (body.isEmpty() ? "GET " : "POST ") + path + " from " + peer.getHostAddress();
         }
     }
 
@@ -45,7 +64,9 @@ public record Page(int status, String contentType, Bytes body, Map<String, Strin
 
         /// The server's entry point. A source that authenticates its callers overrides it.
         default Optional<Page> get(Request request) {
-            return get(request.path(), request.query());
+            return request.body().isEmpty()
+                    ? get(request.path(), request.query())
+                    : Optional.empty();
         }
     }
 }

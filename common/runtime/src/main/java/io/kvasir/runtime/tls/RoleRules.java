@@ -16,6 +16,7 @@ import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.InspectionGrpc;
 import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
+import io.kvasir.proto.internal.v1.RouterLinkGrpc;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -37,27 +38,18 @@ final class RoleRules extends ServerTransportFilter implements ServerInterceptor
     private static final Attributes.Key<Set<Role>> ROLES = Attributes.Key.create("kvasir-roles");
 
     private static final Map<String, Role> SERVICES =
-            Map.of(
-                    HealthGrpc.SERVICE_NAME,
-                    Role.ROUTER,
-                    ServerReflectionGrpc.SERVICE_NAME,
-                    Role.ROUTER,
-                    TablesGrpc.SERVICE_NAME,
-                    Role.ROUTER,
-                    ManagedTablesGrpc.SERVICE_NAME,
-                    Role.ROUTER,
-                    ClusterGrpc.SERVICE_NAME,
-                    Role.ROUTER,
-                    MaintenanceGrpc.SERVICE_NAME,
-                    Role.ROUTER,
-                    InspectionGrpc.SERVICE_NAME,
-                    Role.MEMBER,
-                    ControlPlaneGrpc.SERVICE_NAME,
-                    Role.MEMBER,
-                    ControlPeersGrpc.SERVICE_NAME,
-                    Role.MEMBER,
-                    ReplicaTransferGrpc.SERVICE_NAME,
-                    Role.MEMBER);
+            Map.ofEntries(
+                    Map.entry(HealthGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(ServerReflectionGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(TablesGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(RouterLinkGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(ManagedTablesGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(ClusterGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(MaintenanceGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(InspectionGrpc.SERVICE_NAME, Role.MEMBER),
+                    Map.entry(ControlPlaneGrpc.SERVICE_NAME, Role.MEMBER),
+                    Map.entry(ControlPeersGrpc.SERVICE_NAME, Role.MEMBER),
+                    Map.entry(ReplicaTransferGrpc.SERVICE_NAME, Role.MEMBER));
 
     private static final Map<String, Role> METHODS = methods();
 

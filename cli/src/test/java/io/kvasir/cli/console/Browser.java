@@ -1,4 +1,4 @@
-package io.kvasir.control.console;
+package io.kvasir.cli.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -31,6 +31,8 @@ public final class Browser implements AutoCloseable {
             List.of("chromium", "chromium-browser", "google-chrome", "chrome");
     private static final String LISTENING = "DevTools listening on ";
     private static final long ANSWER_SECONDS_MAX = 60;
+    private static final Map<String, Integer> KEY_CODES =
+            Map.of("Tab", 9, "Enter", 13, "Escape", 27, "ArrowDown", 40);
 
     private final ObjectMapper json = new ObjectMapper();
     private final Process process;
@@ -64,6 +66,8 @@ public final class Browser implements AutoCloseable {
                         "--disable-dev-shm-usage",
                         "--disable-background-networking",
                         "--no-first-run",
+                        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
+                        "--no-proxy-server",
                         "--remote-debugging-port=0",
                         "--user-data-dir=" + profile,
                         "about:blank");
@@ -160,8 +164,24 @@ public final class Browser implements AutoCloseable {
 
     public void press(String key) throws Exception {
         for (String type : List.of("keyDown", "keyUp")) {
-            call("Input.dispatchKeyEvent", Map.of("type", type, "key", key, "code", key));
+            call(
+                    "Input.dispatchKeyEvent",
+                    Map.of(
+                            "type",
+                            type,
+                            "key",
+                            key,
+                            "code",
+                            key,
+                            "windowsVirtualKeyCode",
+                            KEY_CODES.get(key),
+                            "text",
+                            key.equals("Enter") ? "\r" : ""));
         }
+    }
+
+    public void type(String text) throws Exception {
+        call("Input.insertText", Map.of("text", text));
     }
 
     public byte[] screenshot() throws Exception {

@@ -1,4 +1,4 @@
-package io.kvasir.control.app;
+package io.kvasir.cli.console;
 
 /// A browser script that finds the text with the lowest contrast.
 final class Contrast {

@@ -1,0 +1,53 @@
+package io.kvasir.control.console;
+
+import io.kvasir.runtime.http.Page;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The rule for who may read and change data in the console. Routers also apply the user's
+/// policies.
+public enum DataAccess {
+    OFF,
+    /// There are no users, and `console-data` is set.
+    OPEN,
+    /// There are users, who must log in.
+    LOGIN;
+
+    /// Hosts that no foreign DNS server can point at this server.
+    private static final Pattern FIXED_HOST =
+            Pattern.compile("(?i)(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+])(:\\d+)?");
+
+    public static DataAccess of(boolean hasUsers, boolean consoleData) {
+        return hasUsers ? LOGIN : consoleData ? OPEN : OFF;
+    }
+
+    /// A login needs no check of the host, because browsers send it only to the origin that asked
+    /// for it.
+    Optional<String> denial(Page.Request request) {
+        return switch (this) {
+            case OFF ->
+                    Optional.of(
+                            "Data access is off. To turn it on, set users on the control planes and routers.");
+            case OPEN ->
+                    FIXED_HOST.matcher(request.header("host")).matches()
+                            ? Optional.empty()
+                            : Optional.of(
+                                    "Without users, data access requires localhost or an IP address in the console's URL.");
+            case LOGIN ->
+                    request.login().isPresent()
+                            ? Optional.empty()
+                            : Optional.of("Log in to access data.");
+        };
+    }
+
+    /// Another site can send the custom header only after a CORS preflight, which this server never
+    /// allows. The other headers are a second defence.
+    static boolean isSameOrigin(Page.Request request) {
+        String site = request.header("sec-fetch-site");
+        String origin = request.header("origin");
+        return !request.header("x-kvasir-console").isEmpty()
+                && (site.isEmpty()
+                        ? origin.isEmpty() || origin.endsWith("://" + request.header("host"))
+                        : site.equals("same-origin"));
+    }
+}

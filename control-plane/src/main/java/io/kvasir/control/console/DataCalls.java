@@ -1,0 +1,108 @@
+package io.kvasir.control.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.net.InetAddresses;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.Errors;
+import io.kvasir.proto.internal.v1.ConsoleCall;
+import io.kvasir.proto.v1.BackupsGrpc;
+import io.kvasir.proto.v1.DataGrpc;
+import io.kvasir.proto.v1.GroupsGrpc;
+import io.kvasir.proto.v1.RegionsGrpc;
+import io.kvasir.proto.v1.TablesGrpc;
+import io.kvasir.runtime.http.Page;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The gRPC methods that the console's page may call through a router, as JSON.
+final class DataCalls {
+    /// These change nothing and return no keys or items.
+    private static final List<MethodDescriptor<?, ?>> STATUS =
+            List.of(
+                    GroupsGrpc.getListGroupsMethod(),
+                    BackupsGrpc.getListBackupsMethod(),
+                    BackupsGrpc.getDescribeRecoveryMethod(),
+                    BackupsGrpc.getListRecoverableTablesMethod(),
+                    BackupsGrpc.getDescribeRestoreMethod(),
+                    RegionsGrpc.getListReplicasMethod());
+
+    private static final List<MethodDescriptor<?, ?>> DATA =
+            List.of(
+                    DataGrpc.getGetItemMethod(),
+                    DataGrpc.getQueryMethod(),
+                    DataGrpc.getScanMethod(),
+                    DataGrpc.getPutItemMethod(),
+                    DataGrpc.getUpdateItemMethod(),
+                    DataGrpc.getDeleteItemMethod(),
+                    DataGrpc.getExecuteStatementMethod(),
+                    TablesGrpc.getCreateTableMethod(),
+                    TablesGrpc.getListHotKeysMethod(),
+                    BackupsGrpc.getCreateBackupMethod(),
+                    BackupsGrpc.getRestoreTableMethod());
+
+    private DataCalls() {}
+
+    /// A router's error has the status 200, like its response: it is a result for the page to show.
+    static ApiResponse call(
+            String name, Page.Request request, DataAccess access, RouterLinks routers) {
+        if (!DataAccess.isSameOrigin(request)) {
+            return ApiResponse.failed(403, "only the console's own page may make this request");
+        }
+        Optional<MethodDescriptor<?, ?>> method =
+                Stream.concat(STATUS.stream(), DATA.stream())
+                        .filter(each -> name.equals(each.getBareMethodName()))
+                        .findFirst();
+        if (method.isEmpty()) {
+            return ApiResponse.failed(404, "there is no method '" + name + "'");
+        }
+        Optional<String> denial =
+                STATUS.contains(method.get()) ? Optional.empty() : access.denial(request);
+        if (denial.isPresent()) {
+            return ApiResponse.failed(403, denial.get());
+        }
+        try {
+            Message input =
+                    ProtoJson.parse(
+                            new String(request.body().orElseThrow().array(), UTF_8),
+                            (Message) method.get().parseRequest(InputStream.nullInputStream()));
+            ByteString output =
+                    routers.call(
+                            ConsoleCall.newBuilder()
+                                    .setMethod(method.get().getFullMethodName())
+                                    .setRequest(input.toByteString())
+                                    .setAccessKeyId(
+                                            request.login().map(Page.Login::accessKeyId).orElse(""))
+                                    .setPeer(InetAddresses.toAddrString(request.peer()))
+                                    .setSecure(request.secure()));
+            return new ApiResponse(
+                    200,
+                    Bytes.utf8(
+                            "{\"response\":"
+                                    + ProtoJson.print(
+                                            (Message) method.get().parseResponse(output.newInput()))
+                                    + "}"));
+        } catch (RequestFailedException | InvalidArgumentException e) {
+            RequestFailure failure = Errors.of(e);
+            Json error =
+                    json -> {
+                        json.writeStartObject();
+                        json.writeStringField("error", failure.message());
+                        json.writeStringField("code", failure.code().name());
+                        json.writeBooleanField(
+                                "unknown", failure.code().effect() == ErrorCode.Effect.UNKNOWN);
+                        json.writeEndObject();
+                    };
+            return new ApiResponse(200, error.written());
+        }
+    }
+}

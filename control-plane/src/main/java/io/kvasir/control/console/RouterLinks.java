@@ -1,0 +1,224 @@
+package io.kvasir.control.console;
+
+import com.google.common.net.InetAddresses;
+import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.ConsoleCall;
+import io.kvasir.proto.internal.v1.ConsoleResult;
+import io.kvasir.proto.internal.v1.RouterLinkGrpc;
+import io.kvasir.proto.internal.v1.RouterMessage;
+import io.kvasir.proto.internal.v1.RouterReport;
+import io.kvasir.proto.v1.ServerInfo;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+
+/// The routers that are attached to this control plane, with their traffic.
+public final class RouterLinks
+        implements RouterLinkGrpc.AsyncService, BindableService, AutoCloseable {
+    private static final long SILENT_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long FORGOTTEN_NANOS = Duration.ofMinutes(5).toNanos();
+    private static final long CALL_SECONDS_MAX = 30;
+    private static final int CALLS_MAX = 32;
+    private static final Context.Key<String> HOST =
+            Context.keyWithDefault("router-host", "0.0.0.0");
+    private static final Pattern WILDCARD = Pattern.compile("^(0\\.0\\.0\\.0|\\[::]|::)(?=:\\d+$)");
+
+    private final List<Link> links = new CopyOnWriteArrayList<>();
+    private final TrafficHistory traffic = new TrafficHistory();
+    private final AtomicLong ids = new AtomicLong();
+    private final Semaphore calls = new Semaphore(CALLS_MAX);
+    private volatile boolean isClosed;
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return ServerInterceptors.intercept(
+                RouterLinkGrpc.bindService(this),
+                new ServerInterceptor() {
+                    @Override
+                    public <Q, R> ServerCall.Listener<Q> interceptCall(
+                            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                                        instanceof InetSocketAddress peer
+                                ? Contexts.interceptCall(
+                                        Context.current()
+                                                .withValue(
+                                                        HOST,
+                                                        InetAddresses.toUriString(
+                                                                peer.getAddress())),
+                                        call,
+                                        headers,
+                                        next)
+                                : next.startCall(call, headers);
+                    }
+                });
+    }
+
+    @Override
+    public StreamObserver<RouterMessage> attach(StreamObserver<ConsoleCall> stream) {
+        Link link = new Link(stream, HOST.get());
+        ((ServerCallStreamObserver<ConsoleCall>) stream).setOnCancelHandler(link::onCompleted);
+        links.add(link);
+        if (isClosed) {
+            link.onCompleted();
+        }
+        return link;
+    }
+
+    public List<ServerInfo> routers() {
+        return reports().stream().map(RouterReport::getServer).toList();
+    }
+
+    /// The latest report of each router, by name.
+    List<RouterReport> reports() {
+        links.stream()
+                .filter(link -> link.silentNanos() > FORGOTTEN_NANOS)
+                .forEach(Link::onCompleted);
+        return links.stream()
+                .filter(link -> link.report.hasServer())
+                .map(Link::shown)
+                .sorted(Comparator.comparing(report -> report.getServer().getId()))
+                .toList();
+    }
+
+    TrafficHistory traffic() {
+        return traffic;
+    }
+
+    /// Sends a call once. It prefers one router, which therefore knows of the console's own
+    /// changes.
+    ///
+    /// @throws RequestFailedException if the call fails or its outcome is unknown
+    ByteString call(ConsoleCall.Builder call) {
+        Link link =
+                links.stream()
+                        .min(Comparator.comparingLong(each -> each.silentNanos() / SILENT_NANOS))
+                        .orElseThrow(() ->
+                                new RequestFailedException(
+                                        ErrorCode.UNAVAILABLE,
+                                        "no router is connected to this control plane"));
+        if (!calls.tryAcquire()) {
+            throw new RequestFailedException(
+                    ErrorCode.REJECTED,
+                    "the console has " + CALLS_MAX + " requests in flight; retry");
+        }
+        try {
+            ConsoleResult result =
+                    link.send(call.setId(ids.incrementAndGet()).build())
+                            .completeOnTimeout(unknown(), CALL_SECONDS_MAX, TimeUnit.SECONDS)
+                            .join();
+            if (result.hasError()) {
+                throw new RequestFailedException(
+                        ErrorCode.of(result.getError().getCode()), result.getError().getMessage());
+            }
+            return result.getResponse();
+        } finally {
+            link.pending.remove(call.getId());
+            calls.release();
+        }
+    }
+
+    private static ConsoleResult unknown() {
+        ConsoleResult.Builder result = ConsoleResult.newBuilder();
+        result.getErrorBuilder()
+                .setCode(ErrorCode.OUTCOME_UNKNOWN.number())
+                .setMessage("the router did not respond");
+        return result.build();
+    }
+
+    /// Ends the streams, for which the gRPC server would wait.
+    @Override
+    public void close() {
+        isClosed = true;
+        links.forEach(Link::onCompleted);
+    }
+
+    private final class Link implements StreamObserver<RouterMessage> {
+        private final long id = ids.incrementAndGet();
+        private final StreamObserver<ConsoleCall> stream;
+        private final String host;
+        private final Map<Long, CompletableFuture<ConsoleResult>> pending =
+                new ConcurrentHashMap<>();
+        private volatile RouterReport report = RouterReport.getDefaultInstance();
+        private volatile long reportedNanos = System.nanoTime();
+
+        Link(StreamObserver<ConsoleCall> stream, String host) {
+            this.stream = stream;
+            this.host = host;
+        }
+
+        long silentNanos() {
+            return System.nanoTime() - reportedNanos;
+        }
+
+        /// A router that listens on all addresses is shown with the one that it connected from.
+        RouterReport shown() {
+            RouterReport.Builder shown = report.toBuilder();
+            ServerInfo.Builder server = shown.getServerBuilder();
+            server.setAlive(silentNanos() < SILENT_NANOS)
+                    .setGrpcAddress(WILDCARD.matcher(server.getGrpcAddress()).replaceFirst(host))
+                    .setAdminAddress(WILDCARD.matcher(server.getAdminAddress()).replaceFirst(host));
+            return shown.build();
+        }
+
+        synchronized CompletableFuture<ConsoleResult> send(ConsoleCall call) {
+            if (!links.contains(this)) {
+                throw new RequestFailedException(
+                        ErrorCode.UNAVAILABLE, "the router has disconnected; retry");
+            }
+            CompletableFuture<ConsoleResult> result = new CompletableFuture<>();
+            pending.put(call.getId(), result);
+            stream.onNext(call);
+            return result;
+        }
+
+        @Override
+        public void onNext(RouterMessage message) {
+            if (message.hasReport()) {
+                report = message.getReport().toBuilder().clearTraffic().build();
+                reportedNanos = System.nanoTime();
+                traffic.add(id, message.getReport(), Instant.now());
+            } else {
+                Optional.ofNullable(pending.get(message.getResult().getId()))
+                        .ifPresent(result -> result.complete(message.getResult()));
+            }
+        }
+
+        @Override
+        public void onError(Throwable cause) {
+            onCompleted();
+        }
+
+        @Override
+        public synchronized void onCompleted() {
+            if (links.remove(this)) {
+                pending.values().forEach(result -> result.complete(unknown()));
+                stream.onCompleted();
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+/* The partitions, and the planner's reasons for leaving them as they are. */
+import { get } from './api.js';
+import { button, card, choice, dialog, facts, field, figure, fill, form, grid, h, input, pill, quiet, row, toast } from './dom.js';
+import { bytes, count, millis, plural, rate } from './format.js';
+
+const SHOWN_MAX = 50;
+const COLUMNS = [
+  ['Partition', ({ id }) => button(id, () => explain(id).catch((failure) => toast(failure.message)), { class: 'link', 'data-key': id, 'aria-haspopup': 'dialog' })],
+  ['Tables', (each) => h('p', {}, each.tables.join(', '))],
+  ['Leader', (each) => each.leader || pill('none')],
+  ['Replicas', (each) => [each.replicas.map((replica) => `${replica.node} `), !each.settled && pill('changing')]],
+  ['Notes', (each) => quiet(each.whyNot.join('; '))],
+  figure('Size', (each) => each.storedBytes, bytes),
+  figure('Read units', (each) => each.readUnits, rate),
+  figure('Write units', (each) => each.writeUnits, rate),
+];
+const list = (reasons) => h('ul', { class: 'reasons' }, reasons.map((reason) => h('li', {}, reason)));
+
+export function partitionsPage(page) {
+  let order = 'heat';
+  const partitions = grid('partitions', COLUMNS, 'No partitions yet.');
+  const planner = h('div', {});
+  const id = input({ placeholder: 'p7', pattern: 'p?[0-9]{1,18}', required: true });
+  const reload = page.poll(4000, () => get('partitions', { order, limit: SHOWN_MAX }),
+    (found) => partitions.show(found.partitions, found.count > SHOWN_MAX ? `${SHOWN_MAX} of ${count(found.count)} partitions.` : undefined));
+  const orders = choice('Order', { heat: 'Busiest', size: 'Largest', key: 'By key' }, order, (chosen) => {
+    order = chosen;
+    reload();
+  });
+  page.onCluster(({ plan, mapVersion }) => fill(planner,
+    quiet(`The last plan took ${millis(plan.tookMs)}, made ${plural(plan.actions, 'change')} and rejected ${plural(plan.rejections, 'candidate')}. The map has version ${count(mapVersion)}.`),
+    list(plan.whyNot.map((each) => [h('strong', {}, each.subject), ` ${each.candidate}: ${each.reason}`]))));
+  return [card('Placement and load', orders, partitions),
+    card('Planner', null, planner, form(() => explain(id.value), row(field('Partition', id), h('button', {}, 'Explain'))))];
+}
+
+async function explain(id) {
+  const [found] = (await get('partitions', { id })).partitions;
+  if (!found) throw new Error(`There is no partition ${id}.`);
+  dialog(`Partition ${found.id}`, [facts({
+    Keys: h('code', {}, `${found.start || '(start)'} to ${found.end || '(end)'}`),
+    Tables: found.tables.join(', ') || 'none',
+    Size: bytes(found.storedBytes),
+    Load: `${rate(found.readUnits)} read and ${rate(found.writeUnits)} write units`,
+    Replicas: found.replicas.map((replica) => `${replica.node} (${replica.role})`).join(', '),
+  }), h('h3', {}, 'Planner decisions'), list(found.whyNot)]);
+}

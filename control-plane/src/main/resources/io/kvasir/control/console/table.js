@@ -1,0 +1,122 @@
+/* The overview of one table. */
+import { call, get } from './api.js';
+import { backupCards } from './backups.js';
+import { trafficCharts } from './charts.js';
+import { card, facts, figure, fill, grid, h, pill, progress, tile } from './dom.js';
+import { bytes, count, millis, moment, percent, span, words } from './format.js';
+import { FIGURES, STATE } from './tables.js';
+import { keyText, keysOf, visible } from './values.js';
+
+const STATUS_MS = 10000;
+const lag = (ms) => (ms < 60000 ? millis(ms) : span(ms));
+const keyNames = (keys) => keys.map((key) => `${visible(key.name)} (${key.type})`).join(', ');
+const INDEXES = [
+  ['Name', (index) => h('p', {}, h('strong', {}, index.name), ` ${words(index.scope)}`)],
+  STATE,
+  ['Key', (index) => h('p', {}, keyNames([...index.partitionKey, ...index.sortKey]))],
+  ['Projection', ({ projection }) => h('p', {}, projection.all ? 'all' : ['keys', ...projection.include?.names ?? []].map(visible).join(', '))],
+  ['Capacity', (index) => h('p', {}, index.scope === 'GLOBAL' ? capacity(index) : 'the table’s')],
+  ...FIGURES,
+];
+
+export function tablePage(page, name) {
+  const notice = h('p', { id: 'notice', class: 'notice warn' });
+  const totals = h('dl', { id: 'totals', class: 'tiles' });
+  const settings = h('div', { id: 'settings' });
+  const indexes = grid('indexes', INDEXES, 'The table has no secondary indexes.');
+  let hitRate = NaN;
+  page.poll(2000, () => load(name), ({ table, figures, restore }) => {
+    fill(notice, restore && ['Restoring ', restore.progress && progress(restore.progress), ` ${restore.error}`]);
+    fill(totals, tiles(figures[0]));
+    fill(settings, settingsOf(table, hitRate));
+    indexes.show(table.indexes.map((index) => ({ items: index.size?.items, itemBytes: index.size?.bytes, ...figures.find((each) => each.name === `${name}/${index.name}`), ...index })));
+  }, (message) => fill(notice, message));
+  const charts = trafficCharts(page, name, (traffic) => {
+    const lastMinute = (series) => series.slice(-12).reduce((sum, value) => sum + value, 0);
+    hitRate = Math.min(1, lastMinute(traffic.cached) / lastMinute(traffic.reads));
+  });
+  return [notice, totals, charts, h('div', { class: 'pair' }, card('Settings', null, settings), hotKeys(page, name)), card('Indexes', null, indexes),
+    h('div', { class: 'pair' }, groups(page, name), regions(page, name)), backupCards(page, name)];
+}
+
+async function load(name) {
+  const found = await get('table', { name });
+  if (found.restored && found.table.state === 'CREATING') {
+    found.restore = await call('DescribeRestore', { targetTable: name }).catch((failure) => ({ error: failure.message }));
+  }
+  return found;
+}
+
+function tiles(own) {
+  return [
+    tile('State', pill(own.state)),
+    tile('Items', own.items === undefined ? '–' : count(own.items)),
+    tile('Size', ...(own.itemBytes === undefined ? ['–'] : bytes(own.itemBytes).split(' '))),
+    tile('Partitions', count(own.partitions)),
+    tile('Reads', count(own.readUnits), 'units/s'),
+    tile('Writes', count(own.writeUnits), 'units/s'),
+  ];
+}
+
+function capacity({ provisioned, onDemand, throughput }) {
+  const units = (kind) => {
+    const scaling = throughput?.[`${kind}Scaling`];
+    return `${scaling?.unitsMax > 0 ? `${count(scaling.unitsMin)} to ${count(scaling.unitsMax)}` : count(provisioned[`${kind}Units`])} ${kind} units/s`;
+  };
+  const limit = (kind) => (onDemand?.[`${kind}UnitsMax`] > 0 ? `, at most ${count(onDemand[`${kind}UnitsMax`])} ${kind} units/s` : '');
+  return provisioned ? `provisioned: ${units('read')}, ${units('write')}` : `on demand${limit('read')}${limit('write')}`;
+}
+
+function settingsOf(table, hitRate) {
+  const { settings = { tags: [] } } = table;
+  const cache = settings.tags.find((tag) => tag.key === 'kvasir:cache');
+  const stream = table.streams.find((each) => each.state !== 'STREAM_DISABLED');
+  return facts({
+    'Partition key': keyNames(keysOf(table).slice(0, 1)),
+    'Sort key': keyNames(keysOf(table).slice(1)),
+    Capacity: capacity(settings),
+    Cache: cache ? `at most ${cache.value} stale${hitRate >= 0 ? `; served ${percent(hitRate)} of reads in the last minute` : ''}` : 'off',
+    Stream: stream ? `${words(stream.view)}, kept for ${stream.retentionHours} h` : 'off',
+    TTL: table.expiryStatus === 'EXPIRY_DISABLED' ? 'off' : `${visible(settings.timeToLiveAttribute)} (${words(table.expiryStatus)})`,
+    'Deletion protection': settings.deletionProtection ? 'on' : 'off',
+    Created: moment(table.createdAtMs),
+  });
+}
+
+function hotKeys(page, table) {
+  const keys = grid('hot-keys', [
+    ['Partition key', (each) => h('code', { class: 'value' }, keyText(each.key.attributes))],
+    ['Ranking', (each) => each.kind],
+    figure('Requests', (each) => each.requests, count),
+    figure('Share', (each) => each.share, percent),
+  ], 'No recent requests.');
+  const top = (found, kind) => found[kind]?.partitionKeys.slice(0, 5).map((each) => ({ ...each, kind, share: each.requests / found[kind].requests })) ?? [];
+  const show = (found) => (found.mode === 'INSIGHTS_DISABLED'
+    ? keys.say(['Contributor Insights is off. Turn it on with ', h('code', {}, `kvasir table hot-keys ${table} --enable`), '.'])
+    : keys.show([...top(found, 'accessed'), ...top(found, 'throttled')]));
+  if (page.dataDenial) keys.say(page.dataDenial);
+  else page.poll(STATUS_MS, () => call('ListHotKeys', { table }), show, keys.say);
+  return card('Hot keys', null, keys);
+}
+
+function groups(page, table) {
+  const list = grid('groups', [
+    ['Group', (group) => h('p', {}, h('strong', {}, group.name), group.gap && [' ', pill('missed changes')])],
+    figure('Lag', (group) => group.lagMs, lag),
+    figure('Shards behind', (group) => group.shardsBehind, count),
+    figure('Batches leased', (group) => group.batchesLeased, count),
+  ], 'No consumer group reads this table.');
+  page.poll(STATUS_MS, () => call('ListGroups', { table }), (found) => list.show(found.groups), list.say);
+  return card('Stream groups', null, list);
+}
+
+function regions(page, table) {
+  const list = grid('regions', [
+    ['Region', (replica) => [h('strong', {}, replica.region), replica.local && ' (here)']],
+    ['State', (replica) => [pill(replica.state), replica.scanPercent !== undefined && progress({ fraction: replica.scanPercent / 100 }), h('p', {}, replica.error)]],
+    figure('Lag', (replica) => replica.lagMs, lag),
+    figure('Conflicts', (replica) => replica.conflicts, count),
+  ], 'The table has no replicas in other regions.');
+  page.poll(STATUS_MS, () => call('ListReplicas', { table }), (found) => list.show(found.replicas, found.strong ? 'Strongly consistent.' : undefined), list.say);
+  return card('Regions', null, list);
+}

@@ -1,0 +1,116 @@
+package io.kvasir.router.console;
+
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.kvasir.proto.internal.v1.ConsoleCall;
+import io.kvasir.proto.internal.v1.RouterLinkGrpc;
+import io.kvasir.proto.internal.v1.RouterMessage;
+import io.kvasir.proto.internal.v1.RouterReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A stream to each control plane, which carries the router's reports and the console's calls.
+public final class ConsoleLink implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsoleLink.class);
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+
+    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private final boolean hasUsers;
+    private @Nullable Thread reporter;
+
+    public ConsoleLink(boolean hasUsers) {
+        this.hasUsers = hasUsers;
+    }
+
+    /// Makes a service, with its access control, available to the console, and returns it.
+    public BindableService offer(BindableService service) {
+        service.bindService()
+                .getMethods()
+                .forEach(method ->
+                        methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+        return service;
+    }
+
+    public void start(List<? extends Channel> controlPlanes, Supplier<RouterReport> reports) {
+        reporter =
+                Thread.ofVirtual()
+                        .name("kvasir-console-link")
+                        .start(() -> report(controlPlanes, reports));
+    }
+
+    private void report(List<? extends Channel> controlPlanes, Supplier<RouterReport> reports) {
+        List<Attachment> attachments =
+                new ArrayList<>(controlPlanes.stream().map(Attachment::new).toList());
+        try {
+            while (true) {
+                attachments.replaceAll(old -> old.hasEnded ? new Attachment(old.channel) : old);
+                RouterMessage report = RouterMessage.newBuilder().setReport(reports.get()).build();
+                attachments.forEach(attachment -> attachment.send(report));
+                Thread.sleep(PERIOD);
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("Reports to the console stopped");
+        }
+    }
+
+    /// The streams end with their channels.
+    @Override
+    public void close() {
+        if (reporter != null) {
+            reporter.interrupt();
+        }
+    }
+
+    private final class Attachment implements StreamObserver<ConsoleCall> {
+        private final Channel channel;
+        private @Nullable ClientCallStreamObserver<RouterMessage> stream;
+        private volatile boolean hasEnded;
+
+        Attachment(Channel channel) {
+            this.channel = channel;
+        }
+
+        /// Drops reports while the control plane does not read them.
+        synchronized void send(RouterMessage message) {
+            if (stream == null) {
+                stream =
+                        (ClientCallStreamObserver<RouterMessage>)
+                                RouterLinkGrpc.newStub(channel).attach(this);
+            } else if (message.hasReport() && !stream.isReady()) {
+                return;
+            }
+            stream.onNext(message);
+        }
+
+        @Override
+        public void onNext(ConsoleCall call) {
+            Thread.startVirtualThread(() ->
+                    send(
+                            RouterMessage.newBuilder()
+                                    .setResult(
+                                            LocalCall.run(
+                                                    methods.get(call.getMethod()), call, hasUsers))
+                                    .build()));
+        }
+
+        @Override
+        public void onError(Throwable cause) {
+            hasEnded = true;
+        }
+
+        @Override
+        public void onCompleted() {
+            hasEnded = true;
+        }
+    }
+}

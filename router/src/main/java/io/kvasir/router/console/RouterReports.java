@@ -1,0 +1,163 @@
+package io.kvasir.router.console;
+
+import io.kvasir.jobs.Job;
+import io.kvasir.proto.internal.v1.JobReport;
+import io.kvasir.proto.internal.v1.RouterReport;
+import io.kvasir.proto.internal.v1.Traffic;
+import io.kvasir.proto.v1.ServerInfo;
+import io.kvasir.router.metrics.RouterMetrics;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.distribution.CountAtBucket;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/// A source of reports with the growth of the router's metrics since the previous report. It adds
+/// no work to requests. Not thread-safe.
+public final class RouterReports implements Supplier<RouterReport> {
+    /// Excludes administration, and stream reads that wait on purpose.
+    private static final Pattern ITEM_OPERATION =
+            Pattern.compile(".*Item|Query|Scan|Transact.*|.*Execute.*");
+
+    private static final int JOBS_MAX = 50;
+
+    private final MeterRegistry registry;
+    private final RouterReport identity;
+    private final Supplier<List<Job>> jobs;
+    private IdentityHashMap<Meter, Reading> previous = new IdentityHashMap<>();
+    private long previousNanos = System.nanoTime();
+
+    /// @param buckets not cumulative, by upper bound in microseconds
+    private record Reading(long count, Map<Long, Long> buckets) {
+        static final Reading NONE = new Reading(0, Map.of());
+    }
+
+    public RouterReports(MeterRegistry registry, ServerInfo server, Supplier<List<Job>> jobs) {
+        this.registry = registry;
+        this.identity = RouterReport.newBuilder().setServer(server).build();
+        this.jobs = jobs;
+    }
+
+    @Override
+    public RouterReport get() {
+        Map<String, Traffic.Builder> traffic = new HashMap<>();
+        IdentityHashMap<Meter, Reading> current = new IdentityHashMap<>();
+        registry.forEachMeter(meter -> {
+            List<String> series = series(meter.getId());
+            if (!series.isEmpty()) {
+                Reading before = previous.getOrDefault(meter, Reading.NONE);
+                Reading now = read(meter, before);
+                current.put(meter, now);
+                if (now.count > before.count) {
+                    add(
+                            traffic.computeIfAbsent(
+                                    tag(meter.getId(), "table"), _ -> Traffic.newBuilder()),
+                            series,
+                            before,
+                            now);
+                }
+            }
+        });
+        long nowNanos = System.nanoTime();
+        RouterReport.Builder report =
+                identity.toBuilder()
+                        .setPeriodMs(TimeUnit.NANOSECONDS.toMillis(nowNanos - previousNanos));
+        previous = current;
+        previousNanos = nowNanos;
+        traffic.forEach((table, counts) -> report.putTraffic(table, counts.build()));
+        for (Job job :
+                jobs.get().stream().filter(each -> each.total() > 0).limit(JOBS_MAX).toList()) {
+            JobReport.Builder shown =
+                    report.addJobsBuilder()
+                            .setKind(job.kind())
+                            .setId(job.id())
+                            .setFraction((double) job.done() / job.total());
+            job.timeLeft().ifPresent(left -> shown.setEtaMs(left.toMillis()));
+        }
+        return report.build();
+    }
+
+    private static List<String> series(Meter.Id id) {
+        return switch (id.getName()) {
+            case "kvasir.table.requests" -> List.of(tag(id, "kind") + "s");
+            case "kvasir.table.requests.throttled" -> List.of("throttled");
+            case "kvasir.table.requests.cached" -> List.of("cached");
+            case "kvasir.requests" ->
+                    ITEM_OPERATION.matcher(tag(id, "operation")).matches()
+                            ? ofOutcome(tag(id, "outcome"))
+                            : List.of();
+            default -> List.of();
+        };
+    }
+
+    private static List<String> ofOutcome(String outcome) {
+        return switch (outcome) {
+            case RouterMetrics.DONE -> List.of("requests");
+            case "THROTTLED",
+                    "ThrottlingException",
+                    "ProvisionedThroughputExceededException",
+                    "RequestLimitExceeded" ->
+                    List.of("requests", "throttled");
+            case "INTERNAL",
+                    "UNAVAILABLE",
+                    "OUTCOME_UNKNOWN",
+                    "DEADLINE_EXCEEDED",
+                    "REJECTED",
+                    "NOT_LEADER",
+                    "NOT_CAUGHT_UP",
+                    "WRONG_PARTITION",
+                    "InternalServerError",
+                    "ServiceUnavailable" ->
+                    List.of("requests", "failed");
+            default -> List.of("requests", "rejected");
+        };
+    }
+
+    private static void add(Traffic.Builder sum, List<String> series, Reading before, Reading now) {
+        series.forEach(name ->
+                sum.putCounts(name, sum.getCountsOrDefault(name, 0) + now.count - before.count));
+        // Throttles are fast, and would make the latency under overload look better.
+        if (!series.contains("throttled")) {
+            now.buckets.forEach((bound, count) ->
+                    sum.putLatency(
+                            bound,
+                            sum.getLatencyOrDefault(bound, 0)
+                                    + Math.max(0, count - before.buckets.getOrDefault(bound, 0L))));
+        }
+    }
+
+    private static Reading read(Meter meter, Reading before) {
+        if (!(meter instanceof Timer timer)) {
+            return new Reading((long) ((Counter) meter).count(), Map.of());
+        }
+        if (timer.count() == before.count) {
+            return before;
+        }
+        // Read first, so that concurrent requests do not appear to exceed the last bound.
+        long count = timer.count();
+        Map<Long, Long> buckets = new HashMap<>();
+        long below = 0;
+        long bound = 0;
+        for (CountAtBucket bucket : timer.takeSnapshot().histogramCounts()) {
+            if (Double.isFinite(bucket.bucket())) {
+                bound = (long) bucket.bucket(TimeUnit.MICROSECONDS);
+                buckets.merge(bound, (long) bucket.count() - below, Long::sum);
+                below = (long) bucket.count();
+            }
+        }
+        buckets.put(bound + 1, Math.max(0, count - below));
+        return new Reading(count, buckets);
+    }
+
+    private static String tag(Meter.Id id, String name) {
+        return Objects.requireNonNullElse(id.getTag(name), "");
+    }
+}
