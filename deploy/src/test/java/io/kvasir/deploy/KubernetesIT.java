@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,6 +72,7 @@ class KubernetesIT {
         assertThat(failing.fails()).contains("less-drain");
         assertThat(kubernetes.get("sts less-node", REPLICAS)).isEqualTo("5");
         String first = kubernetes.get("pod less-drain", ".spec.initContainers[*].args[*]");
+        DocumentedCommand.check(List.of(("kvasir " + first).split(" ")));
         assertThat(first).startsWith("node drain less-node-4 --wait");
         assertThat(kubernetes.get("pod less-drain", ".spec.containers[*].args[*]"))
                 .startsWith("node drain less-node-3 --wait");

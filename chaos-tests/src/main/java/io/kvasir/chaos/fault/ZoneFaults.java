@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Faults of a whole zone of a stretched cluster. Half of them hit the zone of a leader.
+/// Faults of a whole zone of a stretched cluster. They hit the zone of a leader.
 final class ZoneFaults {
     private static final long LASTS_MILLIS_MIN = 10_000;
 
@@ -51,7 +51,7 @@ final class ZoneFaults {
     }
 
     private List<ServerProcess> zone() {
-        ServerProcess node = random.nextBoolean() ? aim.leader() : aim.follower();
+        ServerProcess node = aim.leader();
         return cluster.zones().stream()
                 .filter(zone -> zone.contains(node))
                 .findFirst()
