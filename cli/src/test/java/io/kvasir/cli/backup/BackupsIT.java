@@ -170,6 +170,43 @@ class BackupsIT {
     }
 
     @Test
+    void writesAndDeletionSurviveAnArchiveOutage() throws IOException {
+        Path obstacle =
+                Files.createDirectories(directory.resolve("archive/recovery"))
+                        .resolve(client.createTable("Photos", KEYS).id());
+        Files.createFile(obstacle);
+        backups.enableRecovery("Photos", 1);
+        // Enough for several objects and checkpoints.
+        List<Item> photos =
+                IntStream.range(10, 40)
+                        .mapToObj(i ->
+                                key("a", "" + i)
+                                        .with("data", AttributeValue.of("x".repeat(350_000))))
+                        .toList();
+        photos.forEach(photo -> put("Photos", photo));
+        client.deleteTable("Photos");
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        backups.describeRecovery("Photos")
+                                .getError()
+                                .contains("archive I/O failed"));
+
+        Files.delete(obstacle);
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        backups
+                                .listRecoverable(
+                                        ListRecoverableTablesRequest.newBuilder()
+                                                .setTable("Photos")
+                                                .build())
+                                .stream()
+                                .anyMatch(status -> status.getWindowsCount() > 0));
+        backups.restore(RestoreSource.newBuilder().setTable("Photos").build(), "Album");
+
+        assertThat(restored(client, "Album").equals(photos)).isTrue();
+    }
+
+    @Test
     void writesChosenItemsBack() {
         createWithRecovery("Carts");
         List<Item> before = List.of(item("a", "1", 1), item("a", "11", 1), item("a", "2", 1));

@@ -78,7 +78,7 @@ public final class BackupRun {
         private static final long serialVersionUID = 1L;
     }
 
-    private record Restored(RestorePoint point, TreeMap<Bytes, List<Long>> items) {}
+    private record Restored(RestorePoint point, Map<Bytes, List<Long>> items) {}
 
     private final SimulatedLife life;
     private final SimulatedWorld world;

@@ -6,6 +6,7 @@ import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.store.Space;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -33,12 +34,12 @@ final class GivenVersions {
         }
     }
 
-    private TreeMap<Long, List<Long>> history(Bytes key) {
+    private Map<Long, List<Long>> history(Bytes key) {
         return byKey.computeIfAbsent(Space.inner(key), _ -> new TreeMap<>());
     }
 
     /// The items of a range as of a version.
-    TreeMap<Bytes, List<Long>> at(KeyRange range, long version) {
+    Map<Bytes, List<Long>> at(KeyRange range, long version) {
         TreeMap<Bytes, List<Long>> items = new TreeMap<>();
         byKey.forEach((key, lists) -> {
             var list = lists.floorEntry(version);

@@ -46,6 +46,10 @@ public final class RestorePoints {
     /// The tolerance for a caller whose clock is ahead.
     private static final long FUTURE_MS_MAX = 1000;
 
+    /// An archive that is further behind may be full, or about to get a gap. A restore then relies
+    /// only on what it can archive at once.
+    private static final Duration UNARCHIVED_MAX = Duration.ofMinutes(2);
+
     private final BackupContext context;
 
     public RestorePoints(BackupContext context) {
@@ -118,9 +122,11 @@ public final class RestorePoints {
             try {
 
                 long wanted = Versions.endOf(source.getTimeMs());
-                TableCapture.Moment now =
-                        new TableCapture(context, table, () -> deadline).closePresent(wanted);
-                if (now.since() <= timeline.end()) {
+                TableCapture capture = new TableCapture(context, table, () -> deadline);
+                TableCapture.Moment now = capture.closePresent(wanted);
+                if (Versions.millis(now.version() - timeline.end()) > UNARCHIVED_MAX.toMillis()) {
+                    catchUp(capture, timeline, wanted);
+                } else if (now.since() <= timeline.end()) {
                     return Optional.of(
                             RestorePoint.newBuilder()
                                     .setArchive(table.archive())
@@ -146,6 +152,16 @@ public final class RestorePoints {
         }
         return status(table.archive(), context.tableArchive(table.archive(), table.id()))
                 .flatMap(status -> within(status, source));
+    }
+
+    private void catchUp(TableCapture capture, Timeline timeline, long version) {
+        LiveTable table = capture.table();
+        try {
+            new LogArchiver(context, capture, context.tableArchive(table.archive(), table.id()))
+                    .extend(timeline, version);
+        } catch (UncheckedIOException e) {
+            throw new RequestFailedException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
     }
 
     private RestorePoint ofArchives(RestoreSource source, Optional<LiveTable> live) {
@@ -203,13 +219,16 @@ public final class RestorePoints {
             status.getWindowsList()
                     .forEach(window ->
                             facts.add(
-                                    "it is restorable from "
+                                    "it is archived from "
                                             + Instant.ofEpochMilli(window.getFromMs())
                                             + " to "
                                             + Instant.ofEpochMilli(window.getToMs())));
             TableArchive archive = context.tableArchive(status.getArchive(), status.getTableId());
             archive.withTimeline(archive::lostManifests)
                     .forEach(name -> facts.add("archive object " + name + " is missing"));
+        }
+        if (source.getTimeMs() > context.nowMs()) {
+            facts.add("that time is in the future");
         }
         return new RequestFailedException(
                 ErrorCode.INVALID_RESTORE_TIME,
