@@ -1,0 +1,348 @@
+package io.kvasir.cli.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.kvasir.access.user.User;
+import io.kvasir.cli.dev.RunningCluster;
+import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.client.GetItem;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.PutItem;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Decimal;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
+import io.kvasir.runtime.diagnostics.ProcessRecord;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// One session in a real browser, on a cluster with users. `-Dkvasir.console.screenshots=DIRECTORY`
+/// saves screenshots.
+class ConsoleBrowserIT {
+    private static final Duration WAIT = Duration.ofSeconds(90);
+
+    /// WCAG AA for text of ordinary size.
+    private static final double CONTRAST_MIN = 4.5;
+
+    private static final String HOSTILE = "'\"><img src=x onerror=window.attacked=1>";
+    private static final String SECRET = "0123456789abcdef";
+    private static final String USERS =
+            """
+            {"users": {
+              "anonymous": {"policies": {"p": %1$s}},
+              "admin": {"keys": [{"id": "admin", "secret": "%2$s"}], "policies": {"p": %1$s}},
+              "reader": {"keys": [{"id": "reader", "secret": "%2$s"}], "policies": {"p": {"Statement": {
+                "Effect": "Allow", "Resource": "*",
+                "Action": ["kvasir:ViewConsole", "dynamodb:Scan", "dynamodb:GetItem"]}}}}}}
+            """
+                    .formatted(User.ADMIN_POLICY, SECRET);
+    private static final Item KEY = Item.of(HOSTILE, AttributeValue.of(HOSTILE));
+    private static final Item ITEM =
+            KEY.with("status", AttributeValue.of("open"))
+                    .with("__proto__", AttributeValue.of("a\r\nb" + "c".repeat(400)))
+                    .with("total", AttributeValue.of(Decimal.parse("1".repeat(38))));
+
+    @TempDir Path directory;
+    private Browser browser;
+    private KvasirClient client;
+    private String port;
+
+    @Test
+    void showsTheClusterAndChangesDataUnderTheUsersPolicies() throws Exception {
+        assumeTrue(
+                Browser.find().isPresent(),
+                "no browser: install chromium, or name one in KVASIR_BROWSER");
+        Files.writeString(directory.resolve("users"), USERS);
+        try (Browser opened = new Browser(Browser.find().get(), directory.resolve("browser"))) {
+            browser = opened;
+            browser.look(1280, 900, "light");
+            try (RunningCluster cluster =
+                            RunningCluster.startNew(
+                                    Files.createDirectory(directory.resolve("cluster")),
+                                    this::configure);
+                    KvasirClient connected = KvasirClient.connect(cluster.endpoint())) {
+                client = connected;
+                browser.visit("http://127.0.0.1:" + port + "/console#/partiql");
+                see("main", "Log in to access data");
+                logIn("admin", "127.0.0.1");
+                createTableByKeyboard();
+                editItem();
+                findItems();
+                runStatements();
+                restoreBackup();
+                viewTraffic();
+                assertThat(browser.evaluate("'attacked' in window").asBoolean()).isFalse();
+                denyTheReadersChange();
+                // The status 503 means an election.
+                assertThat(browser.complaints())
+                        .allMatch(complaint -> complaint.contains("status of 503"));
+            }
+            see("#trouble", "may be old");
+            see("#health", "unknown");
+        }
+        assertThat(Files.readAllLines(directory.resolve("ROUTER.audit")))
+                .anySatisfy(line -> assertThat(line).contains("reader", "console", "DeleteItem"));
+    }
+
+    private void configure(ServerProcess server) {
+        if (server.role() != ServerProcess.Role.NODE) {
+            server.change("users", directory.resolve("users").toString());
+            server.change(
+                    "audit-file", directory.resolve(server.role().name() + ".audit").toString());
+        }
+        if (server.role() == ServerProcess.Role.CONTROL_PLANE) {
+            port = server.setting("http-port");
+        }
+    }
+
+    private void logIn(String user, String host) throws Exception {
+        browser.visit("http://%s:%s@%s:%s/console/login".formatted(user, SECRET, host, port));
+        see("#user", user);
+        see("#routers", "alive", ProcessRecord.VERSION);
+    }
+
+    private void createTableByKeyboard() throws Exception {
+        go("tables");
+        press("Create table");
+        browser.type("Orders");
+        browser.press("Tab");
+        browser.type(HOSTILE);
+        press("Add global index");
+        browser.type("by-status");
+        browser.press("Tab");
+        browser.press("Tab");
+        browser.type("status");
+        requireReadable("create");
+        browser.press("Enter");
+        see("#settings", HOSTILE);
+        see("#totals", "active");
+        see("#indexes", "by-status", "active");
+    }
+
+    private void editItem() throws Exception {
+        client.put(PutItem.into("Orders", ITEM));
+        go("tables/Orders/items");
+        see("#items", HOSTILE, "1".repeat(38), "a\\r\\nb");
+        press("Open");
+        enter("[aria-label='Value of status']", "paid");
+        requireReadable("editor");
+        press("Save");
+        see("dialog:last-of-type", "Change this item", "paid");
+        assertThat(stored("Orders")).contains(ITEM);
+        client.put(PutItem.into("Orders", ITEM.with("status", AttributeValue.of("other"))));
+        press("Change");
+        see("dialog", "Nothing was saved");
+        client.put(PutItem.into("Orders", ITEM));
+        press("Save");
+        press("Change");
+        see("#items", "paid");
+        assertThat(stored("Orders")).contains(ITEM.with("status", AttributeValue.of("paid")));
+    }
+
+    private void findItems() throws Exception {
+        press("Create item");
+        enter("dialog textarea", "second");
+        press("Save");
+        press("Add");
+        see("#result-status", "2 items");
+        press("Add filter");
+        browser.type(HOSTILE);
+        enter("#filters [name=value]", "second");
+        press("Run");
+        see("#result-status", "1 item of 2 read");
+        press("Remove");
+        browser.evaluate(
+                "document.querySelector('[name=source]').value = 'by-status'; document.querySelector('[value=Query]').click()");
+        enter("#keys [name=value]", "paid");
+        press("Run");
+        see("#items", HOSTILE);
+        see("#result-status", "1 item in");
+        requireReadable("items");
+    }
+
+    private void runStatements() throws Exception {
+        go("partiql");
+        enter(
+                "#statement",
+                "UPDATE Orders SET n = 4711 WHERE \""
+                        + HOSTILE.replace("\"", "\"\"")
+                        + "\" = 'second'");
+        press("Run");
+        see("dialog", "It may change data", "4711");
+        press("Run");
+        see("#result-status", "0 items");
+        enter("#statement", "SELECT * FROM Orders");
+        press("Run");
+        see("#items", "4711", HOSTILE);
+        requireReadable("partiql");
+    }
+
+    private void restoreBackup() throws Exception {
+        go("backups");
+        press("Create backup");
+        press("Back up");
+        see("#backups", "Orders", "available");
+        requireReadable("backups");
+        press("Restore");
+        see("dialog", "to a new table?");
+        press("Restore");
+        see("#totals", "active");
+        assertThat(stored("Orders-restored")).isEqualTo(stored("Orders"));
+        go("tables/Orders-restored/items");
+        press("Open");
+        deleteOpenItem();
+        see("#result-status", "1 item in");
+    }
+
+    private void viewTraffic() throws Exception {
+        client.createTable("Idle", KeySchema.of("id", KeyType.S));
+        go("tables");
+        seeUnderLoad("#tables", ".*Idle[^/]*\t0/s\t0/s.*Orders[^/]*/s\t[0-9.]*[1-9].*by-status.*");
+        requireReadable("tables");
+        go("tables/Orders");
+        seeUnderLoad(".charts", ".*Writes [0-9.]*[1-9].*p99 \\d.*");
+        see(
+                "main",
+                "No consumer group",
+                "no replicas in other regions",
+                "Contributor Insights is off");
+        requireReadable("table");
+        go("");
+        see("#health", "healthy");
+        see("#nodes", "alive", "free", ProcessRecord.VERSION);
+        seeUnderLoad(".charts", ".*Item requests [0-9.]*[1-9].*p99 \\d.*");
+        seeUnderLoad("#heat-text", "busiest now: p.* and [1-9][0-9,]* write units.*");
+        // The busiest row has another colour than the idle ones.
+        until(
+                "new Set([10, 45, 80].map((y) => heat.getContext('2d').getImageData(heat.width - 6, y, 1, 1).data.join())).size > 1");
+        requireReadable("overview");
+        browser.evaluate("heat.focus()");
+        browser.press("ArrowDown");
+        assertThat(text("#heat-text")).matches("p\\d+.* read and .*");
+        go("partitions");
+        press("p1");
+        see("dialog", "Partition p1", "split: it holds");
+        requireReadable("partitions");
+        browser.press("Escape");
+        until("!document.querySelector('dialog')");
+    }
+
+    private void denyTheReadersChange() throws Exception {
+        logIn("reader", "localhost");
+        go("tables/Orders/items");
+        press("Open");
+        deleteOpenItem();
+        see("dialog [role=alert]", "reader", "dynamodb:DeleteItem");
+    }
+
+    private void deleteOpenItem() throws Exception {
+        press("Delete");
+        see("dialog:last-of-type", "Delete this item");
+        press("Delete");
+    }
+
+    /// Checks for no overflow, a label on every control, and sufficient contrast.
+    private void requireReadable(String page) throws Exception {
+        for (int width : new int[] {320, 1280}) {
+            for (String scheme : List.of("dark", "light")) {
+                browser.look(width, 900, scheme);
+                until(
+                        "document.documentElement.scrollWidth <= "
+                                + width
+                                + " && [...document.querySelectorAll('dialog')].every((each) => each.scrollWidth <= each.clientWidth)");
+                JsonNode worst = browser.evaluate(Contrast.SCRIPT);
+                assertThat(worst.get("ratio").asDouble())
+                        .as("%s, %s: contrast of %s", page, scheme, worst)
+                        .isGreaterThanOrEqualTo(CONTRAST_MIN);
+                String kept = System.getProperty("kvasir.console.screenshots");
+                if (kept != null) {
+                    Files.write(
+                            Path.of(kept, page + "-" + width + "-" + scheme + ".png"),
+                            browser.screenshot());
+                }
+            }
+        }
+        until(
+                "[...document.querySelectorAll('input, select, textarea, button')].every((each) => each.labels.length || each.ariaLabel || each.matches('button:not(:empty)'))");
+    }
+
+    private Optional<Item> stored(String table) {
+        return client.get(GetItem.from(table, KEY).strong()).item();
+    }
+
+    private void go(String page) throws Exception {
+        browser.evaluate(
+                "new Promise((done) => { addEventListener('hashchange', () => done()); location.hash = '#/"
+                        + page
+                        + "'; })");
+    }
+
+    /// Presses Enter on a button of the topmost dialog, or else of the page.
+    private void press(String label) throws Exception {
+        until(
+                """
+                [...(document.querySelector('dialog:last-of-type') ?? main).querySelectorAll('button')].some((each) =>
+                  each.textContent === '%s' && !each.form?.ariaBusy && (each.focus(), each === document.activeElement))
+                """
+                        .formatted(label));
+        browser.press("Enter");
+    }
+
+    private void enter(String selector, String text) throws Exception {
+        until(
+                "[...document.querySelectorAll(\""
+                        + selector
+                        + "\")].some((each) => (each.focus(), each.select(), each === document.activeElement))");
+        browser.type(text);
+    }
+
+    private void see(String selector, String... texts) {
+        eventually(() -> assertThat(text(selector)).contains(texts));
+    }
+
+    private void seeUnderLoad(String selector, String pattern) {
+        eventually(() -> {
+            client.put(
+                    PutItem.into(
+                            "Orders", ITEM.with("padding", AttributeValue.of("x".repeat(20_000)))));
+            assertThat(text(selector).replace("\n", "")).matches(pattern);
+        });
+    }
+
+    private void until(String condition) {
+        eventually(
+                () -> assertThat(browser.evaluate(condition).asBoolean()).as(condition).isTrue());
+    }
+
+    /// Evaluation fails while a page loads.
+    private void eventually(ThrowingRunnable check) {
+        await().atMost(WAIT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(100))
+                .ignoreException(ExecutionException.class)
+                .untilAsserted(() -> {
+                    try {
+                        check.run();
+                    } catch (AssertionError e) {
+                        throw new AssertionError(
+                                e.getMessage() + "\n" + browser.complaints() + "\n" + text("body"),
+                                e);
+                    }
+                });
+    }
+
+    private String text(String selector) throws Exception {
+        return browser.evaluate("document.querySelector(\"" + selector + "\")?.innerText").asText();
+    }
+}
