@@ -26,6 +26,7 @@ import io.kvasir.router.grpc.ClusterService;
 import io.kvasir.router.grpc.DataService;
 import io.kvasir.router.grpc.ErrorStatusAdapter;
 import io.kvasir.router.grpc.GroupsService;
+import io.kvasir.router.grpc.MaintenanceService;
 import io.kvasir.router.grpc.ResponseAccounting;
 import io.kvasir.router.grpc.TablesService;
 import io.kvasir.router.http.HttpServer;
@@ -175,7 +176,8 @@ public final class Router implements AutoCloseable {
                         jobs,
                         access);
         ConsoleLink console = parts.add(new ConsoleLink(config.security().users().isPresent()));
-        RpcServer grpc = startGrpc(shared, console, parts);
+        InspectionService own = new InspectionService("router", config.name(), registry);
+        RpcServer grpc = startGrpc(shared, own, console, parts);
         AdminServer http =
                 AdminServer.start(
                         config.host(),
@@ -185,21 +187,18 @@ public final class Router implements AutoCloseable {
                         Page.Source.NONE,
                         tls.http());
         parts.add(http);
+        own.listensOn(config.host(), grpc.port(), http.port());
         HttpServer dynamodb = parts.add(startDynamoDb(shared));
-        console.start(core.controlPlane().all(), reports(shared, registry, grpc, http));
+        console.start(
+                core.controlPlane().all(),
+                new RouterReports(registry, own.server(), jobs::running));
         var _ = core.cache().watch(map -> grpc.setServing(map.isComplete()));
         grpc.setServing(core.map().isComplete());
         return new Router(config, core, grpc, http, dynamodb, parts).logAddresses();
     }
 
-    private static RouterReports reports(
-            Shared shared, PrometheusMeterRegistry registry, RpcServer grpc, AdminServer http) {
-        InspectionService self = new InspectionService("router", shared.config.name(), registry);
-        self.listensOn(shared.config.host(), grpc.port(), http.port());
-        return new RouterReports(registry, self.server(), shared.jobs::running);
-    }
-
-    private static RpcServer startGrpc(Shared shared, ConsoleLink console, Closing parts) {
+    private static RpcServer startGrpc(
+            Shared shared, InspectionService own, ConsoleLink console, Closing parts) {
         RouterConfig config = shared.config;
         RoutingCore core = shared.core;
         CallDispatcher dispatcher =
@@ -222,6 +221,7 @@ public final class Router implements AutoCloseable {
                                 dispatcher,
                                 tableWarnings(config.security(), core)),
                         new GroupsService(new GroupService(core, shared.threads), dispatcher),
+                        new MaintenanceService(core, dispatcher, own, shared.threads),
                         new ClusterService(core, dispatcher));
         List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
         interceptors.add(new ResponseAccounting(shared.unsent, shared.network::disconnect));

@@ -19,6 +19,7 @@ import io.kvasir.proto.v1.DescribeRestoreRequest;
 import io.kvasir.proto.v1.GroupsGrpc;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ListReplicasRequest;
+import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.ResourcePolicyChange;
 import io.kvasir.proto.v1.RestoreItemsRequest;
@@ -282,7 +283,14 @@ final class MethodRules {
                         ClusterGrpc.getMergePartitionsMethod(),
                         ClusterGrpc.getMovePartitionMethod(),
                         ClusterGrpc.getTransferLeaderMethod(),
-                        ClusterGrpc.getChangeNodeMethod());
+                        ClusterGrpc.getChangeNodeMethod(),
+                        MaintenanceGrpc.getGetDiagnosticsMethod(),
+                        MaintenanceGrpc.getRecoverClusterMethod(),
+                        MaintenanceGrpc.getRecoverPartitionsMethod(),
+                        MaintenanceGrpc.getSetLeaderZoneMethod());
+        Permission describe = Permission.kvasir("DescribeCluster", Resource.ACCOUNT);
+        once(MaintenanceGrpc.getCheckHealthMethod(), _ -> describe);
+        once(MaintenanceGrpc.getDescribeZonesMethod(), _ -> describe);
         for (MethodDescriptor<?, ?> method : methods) {
             String action = Objects.requireNonNull(method.getBareMethodName());
             once(method, _ -> Permission.kvasir(action, Resource.ACCOUNT));

@@ -41,6 +41,7 @@ public final class Actions {
     private static final String KVASIR =
             """
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
+            GetDiagnostics RecoverCluster RecoverPartitions SetLeaderZone
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
             """;
 
