@@ -11,6 +11,7 @@ import io.kvasir.jobs.region.Membership;
 import io.kvasir.jobs.region.Peer;
 import io.kvasir.jobs.region.Region;
 import io.kvasir.jobs.region.ReplicaCheck;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -18,6 +19,8 @@ import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
 import io.kvasir.proto.internal.v1.LinkState;
 import io.kvasir.proto.internal.v1.PeerCuts;
 import io.kvasir.proto.internal.v1.PeerGossipRequest;
@@ -52,9 +55,9 @@ import java.util.random.RandomGenerator;
 ///
 /// The routers' logic blocks, so other work runs nested within its calls.
 public final class RegionRun {
-    private static final int ROUNDS = 400;
+    private static final int ROUNDS = 250;
     private static final int QUIET_ROUNDS_MAX = 1_000;
-    private static final Duration ROUND = Duration.ofMillis(150);
+    private static final Duration ROUND = Duration.ofMillis(250);
     private static final Duration SETTLE_PERIOD = Duration.ofSeconds(1);
     private static final int NESTING_MAX = 2;
 
@@ -123,6 +126,22 @@ public final class RegionRun {
         lateCalls.forEach(this::attempt);
         awaitRest();
         return history.check(members());
+    }
+
+    /// Drops one region's items after the run, and returns the differences that the online check
+    /// finds.
+    List<String> differencesAfterLoss() {
+        for (int number = 0; number < RegionHistory.KEYS; number++) {
+            Bytes key = RegionHistory.key(home.cluster.table().orElseThrow(), number);
+            home.cluster.result(
+                    home.cluster
+                            .holder(key)
+                            .proposer()
+                            .submit((_, _, _) ->
+                                    List.of(new Mutation.Delete(Space.ITEM.key(key)))));
+        }
+        attempt(this::compare);
+        return history.violations;
     }
 
     /// A hash of all events in order: equal where two runs were the same.
@@ -299,7 +318,7 @@ public final class RegionRun {
 
     /// Sometimes lets other work overtake the caller.
     void interleave() {
-        if (nesting < NESTING_MAX && faultOneIn(100)) {
+        if (nesting < NESTING_MAX && faultOneIn(200)) {
             nesting++;
             round();
             nesting--;

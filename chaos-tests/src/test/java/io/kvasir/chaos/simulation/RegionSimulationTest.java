@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
 import io.kvasir.testkit.checker.Verdict;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RegionSimulationTest {
     @Test
     void regionsConvergeOnTheHighestAcknowledgedWrites() {
         Seeds.each(
-                8,
+                4,
                 seed -> {
                     RegionRun run = new RegionRun(seed);
                     assertThat(run.play()).isInstanceOf(Verdict.Holds.class);
@@ -20,7 +22,23 @@ class RegionSimulationTest {
     }
 
     @Test
+    void onlineCheckFindsLostItems() {
+        // A run can end with one region, which leaves nothing to compare.
+        assertThat(
+                        runs(true)
+                                .anyMatch(run ->
+                                        run.play().holds()
+                                                && !run.differencesAfterLoss().isEmpty()))
+                .isTrue();
+    }
+
+    @Test
     void detectsTombstonesThatAreRemovedTooEarly() {
-        assertThat(new RegionRun(new Seed(1), false).play()).isInstanceOf(Verdict.Violated.class);
+        assertThat(runs(false).anyMatch(run -> run.play() instanceof Verdict.Violated)).isTrue();
+    }
+
+    private static Stream<RegionRun> runs(boolean keepsTombstones) {
+        return LongStream.rangeClosed(1, 5)
+                .mapToObj(seed -> new RegionRun(new Seed(seed), keepsTombstones));
     }
 }

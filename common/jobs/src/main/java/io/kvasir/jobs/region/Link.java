@@ -1,5 +1,6 @@
 package io.kvasir.jobs.region;
 
+import com.google.common.collect.Lists;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -14,6 +15,7 @@ import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.PeerCut;
 import io.kvasir.proto.internal.v1.PeerPage;
 import io.kvasir.proto.internal.v1.PeerReadRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -33,6 +35,8 @@ public final class Link {
 
     /// A cursor without a response for this long is no longer just waiting for writes.
     private static final long SILENCE_MS_MAX = LocalPeer.LONG_POLL.toMillis() + 1500;
+
+    private static final int BATCH_RECORDS_MAX = 512;
 
     private final Region region;
     private final LinkState initial;
@@ -56,7 +60,10 @@ public final class Link {
         this.initial = state;
         this.keys = new TableKeys(new KeyspaceId(state.getKeyspace()));
         this.conflicts = new AtomicLong(state.getConflicts());
-        state.getCursorsList().forEach(cursor -> cursors.put(range(cursor).start(), cursor));
+        state.getCursorsList()
+                .forEach(cursor ->
+                        cursors.put(
+                                range(cursor).start(), cursor.toBuilder().clearDelayMs().build()));
     }
 
     /// The first key of each cursor.
@@ -71,6 +78,10 @@ public final class Link {
                 .setConflicts(conflicts.get())
                 .setLagMs(lagMs())
                 .build();
+    }
+
+    synchronized boolean isCaughtUp(Bytes start) {
+        return cursors.getOrDefault(start, LinkCursor.getDefaultInstance()).hasDelayMs();
     }
 
     synchronized long lagMs() {
@@ -133,6 +144,7 @@ public final class Link {
             return Optional.of(cursor.hasScanNext() ? scan(cursor) : follow(cursor));
         } catch (RequestFailedException e) {
             if (e.code() != ErrorCode.TRIMMED) {
+                replace(cursor, List.of(cursor.toBuilder().clearDelayMs().build()));
                 throw e;
             }
             return Optional.of(startScan(cursor));
@@ -220,9 +232,7 @@ public final class Link {
 
     /// Returns the number of writes that lost against a later one.
     private int apply(PeerPage page) {
-        if (page.getRecordsCount() == 0) {
-            return 0;
-        }
+
         List<ItemRecord> records =
                 page.getRecordsList().stream()
                         .map(record ->
@@ -230,9 +240,14 @@ public final class Link {
                                         .setKey(ItemCodec.toWire(keys.global(record.getKey())))
                                         .build())
                         .toList();
-        List<LoadOutcome> outcomes =
-                region.storage()
-                        .replicate(initial.getRoute().getGeneration(), records, Region.deadline());
+        List<LoadOutcome> outcomes = new ArrayList<>();
+        // Each batch has its own deadline, or a busy region might never finish a page.
+        for (List<ItemRecord> batch : Lists.partition(records, BATCH_RECORDS_MAX)) {
+            outcomes.addAll(
+                    region.storage()
+                            .replicate(
+                                    initial.getRoute().getGeneration(), batch, Region.deadline()));
+        }
         return (int)
                 IntStream.range(0, records.size())
                         .filter(i ->

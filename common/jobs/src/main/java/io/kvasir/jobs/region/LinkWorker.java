@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,7 @@ final class LinkWorker {
 
     private final Region region;
     private final Lease lease;
+    private final Semaphore catchUps;
     private final Link link;
     private final PeerRoute route;
     private final Set<Bytes> running = ConcurrentHashMap.newKeySet();
@@ -44,12 +47,15 @@ final class LinkWorker {
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    LinkWorker(Region region, Lease lease) {
+    /// @param catchUpsByRegion limits the cursors that read full pages at a time, and so their
+    ///   memory
+    LinkWorker(Region region, Lease lease, Function<String, Semaphore> catchUpsByRegion) {
         LinkState state = lease.job().state(LinkState.parser());
         this.region = region;
         this.lease = lease;
         this.link = new Link(region, state);
         this.route = state.getRoute();
+        this.catchUps = catchUpsByRegion.apply(route.getRegion());
     }
 
     /// Runs until the lease is lost or the router stops.
@@ -101,7 +107,7 @@ final class LinkWorker {
         try {
             while (!threads.isShutdown()) {
                 try {
-                    Optional<Link.Progress> progress = link.advance(start);
+                    Optional<Link.Progress> progress = advance(start);
                     errors.remove(Optional.of(start));
                     if (progress.isEmpty()) {
                         break;
@@ -116,6 +122,18 @@ final class LinkWorker {
             return null;
         } finally {
             running.remove(start);
+        }
+    }
+
+    private Optional<Link.Progress> advance(Bytes start) throws InterruptedException {
+        if (link.isCaughtUp(start)) {
+            return link.advance(start);
+        }
+        catchUps.acquire();
+        try {
+            return link.advance(start);
+        } finally {
+            catchUps.release();
         }
     }
 
@@ -134,9 +152,10 @@ final class LinkWorker {
 
     private void failed(Optional<Bytes> cursor, RuntimeException e) throws InterruptedException {
         RequestFailure failure = Errors.of(e);
-        // Every change of replicas starts with a short wait for the peer's table rules.
+        // These occur briefly in every change of replicas.
         boolean isExpected =
-                failure.code() == ErrorCode.TABLE_IN_USE
+                (failure.code() == ErrorCode.TABLE_IN_USE
+                                || failure.code() == ErrorCode.TABLE_NOT_FOUND)
                         && link.lagMs() < Region.TIMEOUT.toMillis();
         if (!isExpected
                 && errors.put(cursor, failure.message()) == null

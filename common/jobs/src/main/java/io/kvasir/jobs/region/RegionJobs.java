@@ -11,7 +11,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,11 +24,13 @@ public final class RegionJobs implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegionJobs.class);
     private static final String COORDINATOR = "region-coordinator";
     private static final int JOBS_MAX = 10_000;
+    private static final int CATCH_UPS_PER_PEER_MAX = 8;
     private static final Duration GOSSIP_PERIOD = Duration.ofSeconds(5);
 
     private final Region region;
     private final MapCache maps;
     private final Semaphore mapChanges = new Semaphore(1);
+    private final Map<String, Semaphore> catchUps = new ConcurrentHashMap<>();
     private final Runnable unwatch;
     private final Thread watcher;
 
@@ -34,10 +38,17 @@ public final class RegionJobs implements AutoCloseable {
         this.region = region;
         this.maps = maps;
         LinkMetrics metrics = new LinkMetrics(registry);
-        runner.register(Link.JOB, JOBS_MAX, lease -> new LinkWorker(region, lease).run(metrics));
+        runner.register(
+                Link.JOB,
+                JOBS_MAX,
+                lease -> new LinkWorker(region, lease, this::catchUps).run(metrics));
         runner.register(COORDINATOR, JOBS_MAX, this::coordinate);
         unwatch = maps.watch(_ -> mapChanges.release());
         watcher = Thread.ofVirtual().name("kvasir-regions").start(this::watch);
+    }
+
+    private Semaphore catchUps(String peer) {
+        return catchUps.computeIfAbsent(peer, _ -> new Semaphore(CATCH_UPS_PER_PEER_MAX, true));
     }
 
     private JobResult coordinate(Lease lease) throws InterruptedException {
