@@ -153,9 +153,16 @@ class ConsoleBrowserIT {
     private void findItems() throws Exception {
         press("Create item");
         enter("dialog textarea", "second");
+        press("Add attribute");
+        browser.type("nested");
+        browser.evaluate("document.activeElement.nextSibling.value = 'L'");
+        enter(
+                "dialog [aria-label='Value of the new attribute']",
+                "[{\"M\": {\"a\": {\"NS\": [\"1\"]}}}, {\"BOOL\": false}, {\"NULL\": true}, {\"L\": []}, {\"B\": \"AQ==\"}]");
         press("Save");
         press("Add");
         see("#result-status", "2 items");
+        see("#items", "[{a: <<1>>}, false, null, [], AQ==]");
         press("Add filter");
         browser.type(HOSTILE);
         enter("#filters [name=value]", "second");
@@ -223,16 +230,17 @@ class ConsoleBrowserIT {
         see("#nodes", "alive", "free", ProcessRecord.VERSION);
         seeUnderLoad(".charts", ".*Item requests [0-9.]*[1-9].*p99 \\d.*");
         seeUnderLoad("#heat-text", "busiest now: p.* and [1-9][0-9,]* write units.*");
-        // The busiest row has another colour than the idle ones.
+        // The busiest cell has the last colour of the scale.
         until(
-                "new Set([10, 45, 80].map((y) => heat.getContext('2d').getImageData(heat.width - 6, y, 1, 1).data.join())).size > 1");
+                "new Uint32Array(heat.getContext('2d').getImageData(0, 0, heat.width, heat.height).data.buffer).includes(0xff3d0f4b)");
         requireReadable("overview");
         browser.evaluate("heat.focus()");
         browser.press("ArrowDown");
         assertThat(text("#heat-text")).matches("p\\d+.* read and .*");
         go("partitions");
         press("p1");
-        see("dialog", "Partition p1", "split: it holds");
+        see("dialog", "Partition p1");
+        until("document.querySelectorAll('dialog .reasons li').length > 0");
         requireReadable("partitions");
         browser.press("Escape");
         until("!document.querySelector('dialog')");

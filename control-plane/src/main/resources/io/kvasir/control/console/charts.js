@@ -39,7 +39,7 @@ function chart(page, { title, format, series }) {
   const area = h('div', { class: 'plot', tabindex: 0, role: 'img', 'aria-label': `${title}. Use the arrow keys to select a time.`, onkeydown: move, onblur: () => point(-10) });
   const legend = h('p', { class: 'keys' });
   const time = h('span', { class: 'quiet' });
-  const axis = { stroke: () => colour('quiet'), font: '11px system-ui, sans-serif', ticks: { show: false } };
+  const axis = { stroke: () => colour('quiet'), font: `11px ${getComputedStyle(document.body).fontFamily}`, ticks: { show: false } };
   const plot = new uPlot({
     width: 200,
     height: HEIGHT,

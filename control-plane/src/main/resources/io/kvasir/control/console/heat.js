@@ -3,7 +3,7 @@ import { get } from './api.js';
 import { byId, card, choice, dark, h, tell } from './dom.js';
 import { clock, count } from './format.js';
 
-const COLUMNS_WIDE = 30;
+const COLUMNS_WIDE = 12;
 const RAMPS = {
   light: ['#eef0f5', '#ffd993', '#f58a3c', '#c2304a', '#4b0f3d'],
   dark: ['#222837', '#5a2c72', '#c43f6e', '#ff8f4f', '#fff0b8'],
@@ -86,25 +86,22 @@ function drawHeat() {
 
 function labelHeat(pen, heat, plot, { x, y, first, slots, styles }) {
   pen.fillStyle = styles.getPropertyValue('--quiet');
-  pen.font = '12px system-ui, sans-serif';
+  pen.font = `12px ${getComputedStyle(document.body).fontFamily}`;
   pen.textBaseline = 'middle';
   const each = Math.ceil((16 * heat.rows.length) / plot.height);
-  pen.save();
-  pen.beginPath();
-  pen.rect(0, 0, plot.left - 8, plot.height);
-  pen.clip();
   for (let row = 0; row < heat.rows.length; row += each) {
     const shown = heat.rows[row];
     const name = shown.partitions > 1 ? `${shown.first}+${shown.partitions - 1}` : shown.first;
-    pen.fillText(plot.left < 100 ? name : `${name}  ${shown.tables.join(' ')}`, 0, (y(row) + y(row + 1)) / 2);
+    let label = plot.left < 100 ? name : `${name}  ${shown.tables.join(', ')}`;
+    while (pen.measureText(label).width > plot.left - 8) label = `${label.slice(0, -2)}…`;
+    pen.fillText(label, 0, (y(row) + y(row + 1)) / 2);
   }
-  pen.restore();
   const marks = Math.max(1, Math.floor(plot.width / 200));
   for (let mark = 0; mark <= marks; mark++) {
     const slot = Math.round(((slots - 1) * mark) / marks);
     if (slot < first) continue;
     pen.textAlign = mark === marks ? 'right' : mark === 0 ? 'left' : 'center';
-    pen.fillText(clock(heat.times[slot - first]).slice(0, 5), mark === marks ? plot.left + plot.width : x(slot), plot.height + 14);
+    pen.fillText(clock(heat.times[slot - first]), mark === marks ? plot.left + plot.width : x(slot), plot.height + 14);
   }
   pen.textAlign = 'left';
 }

@@ -12,10 +12,13 @@ const FILTERED_ITEMS = 250;
 export function itemsPage(page, name) {
   if (page.dataDenial) return h('p', { class: 'notice' }, page.dataDenial);
   const content = h('div', { class: 'stack' }, quiet('Loading…'));
-  get('table', { name }).then(({ table }) => {
+  let table;
+  page.poll(2000, async () => table ?? (await get('table', { name })).table, (found) => {
+    if (table) return;
+    table = found;
     fill(content, explorer(table));
-    if (content.isConnected) content.querySelector('form').requestSubmit();
-  }, (failure) => fill(content, h('p', { class: 'notice bad' }, failure.message)));
+    content.querySelector('form').requestSubmit();
+  }, (message) => fill(content, h('p', { class: 'notice bad' }, message)));
   return content;
 }
 

@@ -62,6 +62,7 @@ class ConsoleIT {
                         assertThat(document(member, "heat").at("/rows").size()).isEqualTo(3);
                         JsonNode partitions = document(member, "partitions?id=p2");
                         assertThat(partitions.at("/partitions/0/whyNot").toString())
+                                .contains("split: it holds")
                                 .contains("all 3 replicas are present and caught up")
                                 .contains("takes 200 of 30000 read and 100 of 10000 write units");
                     });

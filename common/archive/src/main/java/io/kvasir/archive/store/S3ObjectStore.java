@@ -145,7 +145,7 @@ final class S3ObjectStore implements ObjectStore {
                 return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
             }
 
-            /// The JDK's client can report a broken connection as the end of the body.
+            // The JDK's client can report a broken connection as the end of the body.
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {
                 int count = call("read", key, () -> body.read(into, offset, length));
