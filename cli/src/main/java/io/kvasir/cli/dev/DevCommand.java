@@ -176,7 +176,11 @@ public final class DevCommand implements Callable<Integer> {
         try {
             List<Ports> regions = new ArrayList<>();
             for (Ports ports : cluster.regions()) {
-                regions.add(publish(ports, trial.preferredConsolePort(regions.size()), running));
+                regions.add(
+                        publish(
+                                ports,
+                                trial.preferredConsolePort(regions.size(), grpcPort != 0),
+                                running));
             }
             boolean hasSampleData = sampleData && loadSampleData(cluster.endpoint());
             new Greeting(cluster.summary(), regions, cluster.folder(), hasSampleData)
@@ -208,7 +212,7 @@ public final class DevCommand implements Callable<Integer> {
                         TcpProxy.open(
                                 new InetSocketAddress(
                                         IPV4_LOOPBACK.contains(host) ? host : HOST, consolePort),
-                                new InetSocketAddress(HOST, console)));
+                                new InetSocketAddress(Ipv6Loopback.IPV4, console)));
                 console = consolePort;
             } catch (BindException taken) {
                 // The greeting has the control plane's own port instead.

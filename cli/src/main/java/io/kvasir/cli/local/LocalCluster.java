@@ -29,6 +29,9 @@ public final class LocalCluster {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
     private static final String ARCHIVES = "archives";
 
+    /// The directories that routers create in an archive without backups or exports.
+    private static final Set<String> UNUSED_ARCHIVE = Set.of("maps", ".incoming");
+
     private final Path folder;
     private final SequencedMap<String, ServerProcess> servers;
 
@@ -189,7 +192,7 @@ public final class LocalCluster {
             FolderContent.delete(folder.resolve(name));
         }
         if (Files.isDirectory(archive(), LinkOption.NOFOLLOW_LINKS)
-                && hasOnly(archive(), Set.of("maps"))) {
+                && hasOnly(archive(), UNUSED_ARCHIVE)) {
             FolderContent.delete(archive());
         }
         if (hasOnly(folder, Set.of())) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -56,9 +57,11 @@ public final class LocalCommand {
     int up(@Mixin Shape shape, @Mixin TrialOptions trial) throws IOException {
         trial.validate(LocalRegions.open(folder).clusters().size());
         LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
+        boolean hasDefault =
+                LocalCluster.open(folder).servers().isEmpty() && !Objects.equals(shape.grpcPort, 0);
         LocalCluster first = firstRegion(shape, trial.serversDefault(), ports);
         LocalRegions regions = trial.prepare(folder, ports);
-        regions.placeConsoles(trial::preferredConsolePort, ports);
+        regions.placeConsoles(region -> trial.preferredConsolePort(region, hasDefault), ports);
         first.servers(Role.CONTROL_PLANE)
                 .getFirst()
                 .listenOn("http-port", trial.requiredConsolePort());

@@ -93,8 +93,11 @@ public final class TrialOptions {
     }
 
     /// The port that a region's console has if it is free; 0 for any.
-    public int preferredConsolePort(int regionIndex) {
-        int first = consolePort == null ? CONSOLE_PORT_DEFAULT : consolePort;
+    ///
+    /// @param hasDefault false if the user asked for free ports, or the cluster keeps its ports
+    public int preferredConsolePort(int regionIndex, boolean hasDefault) {
+        int first =
+                consolePort == null && hasDefault ? CONSOLE_PORT_DEFAULT : requiredConsolePort();
         return first == 0 || first + regionIndex > PORT_MAX ? 0 : first + regionIndex;
     }
 

@@ -17,6 +17,8 @@ public final class ArchiveLocation {
 
     /// Escapes commas too, which separate the setting's entries.
     public static String of(Path directory) {
-        return directory.toAbsolutePath().normalize().toUri().toString().replace(",", "%2C");
+        String uri = directory.toAbsolutePath().normalize().toUri().toString();
+        // The URI of a directory ends in a slash only once it exists.
+        return (uri.endsWith("/") ? uri : uri + "/").replace(",", "%2C");
     }
 }

@@ -3,6 +3,8 @@ package io.kvasir.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.archive.store.Archive;
+import io.kvasir.cli.option.ArchiveLocation;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -71,6 +73,16 @@ class LocalRegionsTest {
                 settings, "archives:\n  - own=file:elsewhere\n", StandardOpenOption.APPEND);
         cluster.addArchive();
         assertThat(settings).content().doesNotContain("local=");
+    }
+
+    @Test
+    void deletesAnUnusedArchive() throws IOException {
+        LocalCluster cluster = create(1).first();
+        Archive.parse("local", ArchiveLocation.of(cluster.archive()))
+                .store()
+                .put("maps/1/1", new byte[1]);
+        cluster.delete();
+        assertThat(cluster.archive()).doesNotExist();
     }
 
     @Test
