@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("soak")
 class InstallationIT {
     private static final String VERSION = "0.0.1-test";
-    private static final long ARCHIVE_BYTES_MAX = 88_000_000;
+    private static final long ARCHIVE_BYTES_MAX = 100_000_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Pattern ADDRESS = Pattern.compile("gRPC +(\\S+)");
     private static final Pattern START = Pattern.compile("ExecStart=(.+)");

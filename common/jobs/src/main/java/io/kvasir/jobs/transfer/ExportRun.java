@@ -96,6 +96,7 @@ final class ExportRun {
         return JobResult.SUCCEEDED;
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // See RECORDS_PER_YIELD.
     private <T> void write(Cursor<T> records, Encoder<T> encoder) throws IOException {
         try (records) {
             while (records.hasNext() || state.getFileRecordsCount() == 0) {

@@ -120,6 +120,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
         return written.await(timeoutMs) && written.isSuccess() && keepAlive;
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // The body fills an array of its own.
     private Page page(HttpRequest request, @Nullable ByteBuffer body) {
         if (request.decoderResult().isFailure()) {
             return malformed(request.decoderResult().cause());
