@@ -14,9 +14,10 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.managed.ManagedState;
+import io.kvasir.model.table.managed.RestoreSummary;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ItemCodec;
-import io.kvasir.proto.ManagedCodec;
 import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.RestoreJobState;
@@ -25,9 +26,11 @@ import io.kvasir.proto.v1.CopyProgress;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.RestoreTableRequest;
+import io.kvasir.proto.v1.Table;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.ManagedTables;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,18 +86,13 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
                                 .setPoint(point)
                                 .setStartedAtMs(context.nowMs())
                                 .build());
-        var marks = io.kvasir.proto.v1.ManagedState.newBuilder().setFill(fill);
-        marks.getRestoreSummaryBuilder()
-                .setSourceTable(source.getTable())
-                .setSourceTableId(source.getTableId())
-                .setBackupId(source.getBackupId())
-                .setTimeMs(source.getTimeMs());
+
         try {
             restore.setTable(
                     ClusterCodec.toWire(
                             managed.create(
                                     RestoredDefinition.of(point.getTable(), request),
-                                    ManagedCodec.fromWire(marks.build()),
+                                    filling(fill, source),
                                     caller)));
         } catch (RequestFailedException e) {
             if (e.code().effect() == ErrorCode.Effect.NONE) {
@@ -102,21 +100,35 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
             }
             throw e;
         }
+        wake(id, restore.getTable());
+        return restore.build();
+    }
+
+    private void wake(String id, Table created) {
         try {
             context.jobs()
                     .update(
                             KIND,
                             id,
-                            job ->
-                                    state(job).toBuilder()
-                                            .setRestore(
-                                                    state(job).getRestore().toBuilder()
-                                                            .setTable(restore.getTable()))
-                                            .build());
+                            job -> {
+                                RestoreJobState.Builder state = state(job).toBuilder();
+                                state.getRestoreBuilder().setTable(created);
+                                return state.build();
+                            });
         } catch (RequestFailedException _) {
             // The job finds the table by itself.
         }
-        return restore.build();
+    }
+
+    private static ManagedState filling(String fill, RestoreSource source) {
+        return ManagedState.NONE
+                .withFill(fill)
+                .withRestoreSummary(
+                        new RestoreSummary(
+                                source.getTable(),
+                                source.getTableId(),
+                                Optional.of(source.getBackupId()).filter(id -> !id.isEmpty()),
+                                Instant.ofEpochMilli(source.getTimeMs())));
     }
 
     Restore describe(String target) {
