@@ -105,7 +105,7 @@ class ArchitectureTest {
                 REPLICATION,
                 PROTO,
                 MODEL),
-        BENCH(CERTIFICATES, CLI, CLIENT, RUNTIME, PROTO, MODEL);
+        BENCH(ARCHIVE, CERTIFICATES, CLI, CLIENT, RUNTIME, PROTO, MODEL);
 
         @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
         private final List<Module> uses;
