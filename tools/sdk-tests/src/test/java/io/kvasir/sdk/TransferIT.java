@@ -157,6 +157,8 @@ class TransferIT {
                 .hasMessageContaining("not a configured archive");
         assertThatThrownBy(() -> exported(full.copy(export -> export.s3Prefix("../out"))))
                 .hasMessageContaining("'..'");
+        assertThatThrownBy(() -> exported(full.copy(export -> export.s3Prefix("backup-data"))))
+                .hasMessageContaining("reserved for backups");
     }
 
     @Test

@@ -8,6 +8,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
 import io.kvasir.archive.store.ObjectKeys;
 import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ExportState;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -32,6 +34,12 @@ public final class ExportLayout {
             Pattern.compile("(.*/)?(_started|manifest-(summary|files)\\.(json|md5|checksum))");
     private static final Pattern DATA_FILE =
             Pattern.compile("\"dataFileS3Key\"\\s*:\\s*\"[^\"]*/([^\"/]+)\"");
+
+    /// Places where the names of objects have a meaning for backups.
+    private static final Pattern RESERVED =
+            Pattern.compile(
+                    "(backup-data|recovery|tables|maps)/|backups/[^/]*/(deleted-|manifest)");
+
     private static final String FILES = "manifest-files.json";
     private static final int OBJECT_BYTES_MAX = 32 << 20;
 
@@ -50,6 +58,13 @@ public final class ExportLayout {
     public static void checkPrefix(ExportRequest request) {
         ObjectKeys.checkPrefix(request.getPrefix());
         ExportLayout example = new ExportLayout("00000000000000-00000000", request);
+        Matcher reserved = RESERVED.matcher(example.root);
+        if (reserved.lookingAt()) {
+            throw new InvalidArgumentException(
+                    "S3Prefix must not start with '"
+                            + reserved.group()
+                            + "', which is reserved for backups");
+        }
         ObjectKeys.check(example.dataKey(0));
         ObjectKeys.check(example.summaryKey());
     }

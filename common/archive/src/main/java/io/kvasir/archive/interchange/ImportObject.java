@@ -28,7 +28,10 @@ public final class ImportObject implements RecordSource, AutoCloseable {
     /// Fits the DynamoDB JSON of any item.
     private static final int LINE_CHARS_MAX = 4 * 1024 * 1024;
 
-    private static final int HEAD_BYTES = 4;
+    private static final int HEAD_BYTES = 5;
+
+    /// `KVAR` and the first digit of a format number.
+    private static final String BACKUP_MAGIC = "4b5641520";
 
     private final Stored stored;
     private final ImportRequest request;
@@ -71,10 +74,13 @@ public final class ImportObject implements RecordSource, AutoCloseable {
 
     private RecordSource open() throws IOException {
         String magic = HexFormat.of().formatHex(head());
+        if (magic.startsWith(BACKUP_MAGIC)) {
+            throw new IOException("it is part of a backup, which can only be restored");
+        }
         String compression =
                 magic.startsWith("1f8b")
                         ? "GZIP"
-                        : magic.equals("28b52ffd") ? "ZSTD" : request.getCompression();
+                        : magic.startsWith("28b52ffd") ? "ZSTD" : request.getCompression();
         content =
                 switch (compression) {
                     case "GZIP" -> new BufferedInputStream(StrictGzipStream.of(content));

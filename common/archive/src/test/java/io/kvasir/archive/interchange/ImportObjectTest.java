@@ -82,6 +82,14 @@ class ImportObjectTest {
     }
 
     @Test
+    void readsNothingOfABackup() throws IOException {
+        assertThat(read(("KVAR\1\0\n" + LINE).getBytes(UTF_8)))
+                .singleElement()
+                .asString()
+                .contains("part of a backup");
+    }
+
+    @Test
     void distinguishesTruncatedContentFromAFailedStore() throws IOException {
         ExportFile gzip = new ExportFile();
         gzip.add(Item.of("id", AttributeValue.of(1)));
