@@ -199,30 +199,7 @@ public final class ClusterCommand {
         json.writeStartObject();
         json.writeArrayFieldStart("nodes");
         for (NodeStatus each : cluster.getNodesList()) {
-            json.writeStartObject();
-            json.writeStringField("id", each.getNode().getId());
-            json.writeStringField("zone", each.getNode().getZone());
-            json.writeBooleanField("alive", each.getAlive());
-            json.writeBooleanField("draining", each.getDraining());
-            if (each.hasReplicas()) {
-                json.writeNumberField("replicas", each.getReplicas());
-            } else {
-                json.writeNullField("replicas");
-            }
-            json.writeNumberField("leaders", each.getLeaders());
-            json.writeNumberField("storedBytes", each.getStoredBytes());
-            json.writeNumberField("diskBytes", each.getDiskBytes());
-            json.writeNumberField("diskFreeBytes", each.getDiskFreeBytes());
-            json.writeNumberField("readUnits", each.getReadUnits());
-            json.writeNumberField("writeUnits", each.getWriteUnits());
-            if (each.hasReplicasRoom()) {
-                json.writeNumberField("replicasRoom", each.getReplicasRoom());
-            }
-            if (each.hasCpuLoad()) {
-                json.writeNumberField("cpuLoad", each.getCpuLoad());
-            }
-            writeTls(json, each.getTls());
-            json.writeEndObject();
+            writeNode(json, each);
         }
         json.writeEndArray();
         json.writeArrayFieldStart("controlPlanes");
@@ -250,6 +227,33 @@ public final class ClusterCommand {
             json.writeFieldName("health");
             json.writeRawValue(MessageJson.of(health.get().toBuilder().clearServers().build()));
         }
+        json.writeEndObject();
+    }
+
+    private static void writeNode(JsonGenerator json, NodeStatus each) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("id", each.getNode().getId());
+        json.writeStringField("zone", each.getNode().getZone());
+        json.writeBooleanField("alive", each.getAlive());
+        json.writeBooleanField("draining", each.getDraining());
+        if (each.hasReplicas()) {
+            json.writeNumberField("replicas", each.getReplicas());
+        } else {
+            json.writeNullField("replicas");
+        }
+        json.writeNumberField("leaders", each.getLeaders());
+        json.writeNumberField("storedBytes", each.getStoredBytes());
+        json.writeNumberField("diskBytes", each.getDiskBytes());
+        json.writeNumberField("diskFreeBytes", each.getDiskFreeBytes());
+        json.writeNumberField("readUnits", each.getReadUnits());
+        json.writeNumberField("writeUnits", each.getWriteUnits());
+        if (each.hasReplicasRoom()) {
+            json.writeNumberField("replicasRoom", each.getReplicasRoom());
+        }
+        if (each.hasCpuLoad()) {
+            json.writeNumberField("cpuLoad", each.getCpuLoad());
+        }
+        writeTls(json, each.getTls());
         json.writeEndObject();
     }
 

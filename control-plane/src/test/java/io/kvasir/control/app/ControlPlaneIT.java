@@ -258,7 +258,15 @@ class ControlPlaneIT {
         assertThat(refusal(address, own.toBuilder().clearLevel().build()))
                 .contains("n1", "level 1", "newer version");
         assertThat(refusal(address, holding)).contains("n1", "never a member of cluster");
-        assertThat(beat(address, own).getCluster()).isNotZero();
+        HeartbeatResponse first =
+                await().atMost(WAIT)
+                        .until(
+                                () -> beat(address, own),
+                                each -> each.getCluster() != 0 || each.getAssignmentsCount() > 0);
+        assertThat(first.getCluster()).isNotZero();
+        assertThat(first.getAssignmentsList())
+                .as("the id comes with the first partition")
+                .hasSize(1);
         assertThat(beat(address, holding).getLevel()).isEqualTo(Level.OF_BUILD.value());
     }
 
