@@ -165,26 +165,29 @@ public final class BackupCommand {
                                             .setTable(table)
                                             .setArchive(archive)
                                             .build());
-            if (output.isJson()) {
-                tables.forEach(each ->
-                        screen.out()
-                                .println(
-                                        JsonItems.written(
-                                                json -> RecoveryOutput.write(json, each))));
-            } else if (!tables.isEmpty()) {
-                screen.out()
-                        .print(
-                                (backups.isEmpty() ? "" : "\n")
-                                        + RecoveryOutput.windows(tables).rendered(0));
-                tables.stream()
-                        .map(RecoveryStatus::getError)
-                        .filter(error -> !error.isEmpty())
-                        .forEach(screen::warn);
-            } else if (backups.isEmpty()) {
+            printWindows(output, tables, !backups.isEmpty());
+            if (tables.isEmpty() && backups.isEmpty()) {
                 screen.err().println(onlyRecovery ? "no restorable times" : "no backups");
             }
         }
         return 0;
+    }
+
+    private void printWindows(Output output, List<RecoveryStatus> tables, boolean followsBackups) {
+        if (output.isJson()) {
+            tables.forEach(each ->
+                    screen.out()
+                            .println(JsonItems.written(json -> RecoveryOutput.write(json, each))));
+        } else if (!tables.isEmpty()) {
+            screen.out()
+                    .print(
+                            (followsBackups ? "\n" : "")
+                                    + RecoveryOutput.windows(tables).rendered(0));
+            tables.stream()
+                    .map(RecoveryStatus::getError)
+                    .filter(error -> !error.isEmpty())
+                    .forEach(screen::warn);
+        }
     }
 
     @Command(

@@ -2,8 +2,8 @@ package io.kvasir.cli.backup;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.archive.json.JsonItems;
-import io.kvasir.cli.cluster.Figures;
 import io.kvasir.cli.option.Output;
+import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Progress;
 import io.kvasir.cli.terminal.ProgressDisplay;
 import io.kvasir.cli.terminal.Screen;

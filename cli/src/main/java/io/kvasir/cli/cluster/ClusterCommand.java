@@ -5,6 +5,7 @@ import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.WatchOption;
+import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;

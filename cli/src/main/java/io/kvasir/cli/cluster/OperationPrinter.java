@@ -3,6 +3,7 @@ package io.kvasir.cli.cluster;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Output;
+import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.proto.v1.Operation;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
+import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.ClusterAdmin;

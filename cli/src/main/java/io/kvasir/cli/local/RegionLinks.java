@@ -8,6 +8,7 @@ import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.channels.FileChannel;
@@ -237,7 +238,8 @@ public final class RegionLinks {
     private TcpProxy open(Link link) throws IOException {
         try {
             return TcpProxy.open(
-                    new InetSocketAddress(LocalLayout.HOST, link.port()), link.targetAddress());
+                    new InetSocketAddress(InetAddress.ofLiteral(LocalLayout.HOST), link.port()),
+                    link.targetAddress());
         } catch (BindException e) {
             throw new InvalidArgumentException(
                     "port "

@@ -1,10 +1,10 @@
 package io.kvasir.cli.tour;
 
-import io.kvasir.cli.cluster.Figures;
 import io.kvasir.cli.local.LocalCluster;
 import io.kvasir.cli.local.LocalLayout;
 import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.control.placement.balance.Holdings;

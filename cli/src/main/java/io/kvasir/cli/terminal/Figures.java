@@ -1,4 +1,4 @@
-package io.kvasir.cli.cluster;
+package io.kvasir.cli.terminal;
 
 import java.time.Duration;
 import java.util.Locale;
@@ -21,11 +21,11 @@ public final class Figures {
         return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", value, UNITS[unit]);
     }
 
-    static String rate(double perSecond) {
+    public static String rate(double perSecond) {
         return String.format(Locale.ROOT, perSecond < 10 ? "%.1f/s" : "%.0f/s", perSecond);
     }
 
-    static String millis(long millis) {
+    public static String millis(long millis) {
         if (millis < 0) {
             return "";
         }
@@ -34,7 +34,7 @@ public final class Figures {
                 : String.format(Locale.ROOT, "%.1f s", millis / MILLIS_PER_SECOND);
     }
 
-    static String since(long epochMillis, long nowMillis) {
+    public static String since(long epochMillis, long nowMillis) {
         Duration passed = Duration.ofMillis(Math.max(0, nowMillis - epochMillis));
         return passed.toMinutes() < 2 ? passed.toSeconds() + " s" : passed.toMinutes() + " min";
     }
