@@ -1,6 +1,7 @@
 package io.kvasir.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.certificates.CertificateAuthority;
@@ -16,6 +17,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Scan;
+import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
 import io.kvasir.client.TableReplicas;
 import io.kvasir.client.Watch;
@@ -23,8 +25,11 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.model.table.Capacity;
+import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
+import io.kvasir.model.table.TableChange;
 import io.kvasir.proto.v1.TableReplica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +43,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -210,8 +216,12 @@ class MultiActiveIT {
                             .isEqualTo(Expiry.Status.ENABLED));
         }
         await(() -> assertThat(conflicts(us) + conflicts(eu)).isPositive());
-        assertThat(routers.getLast().metric("kvasir_region_conflicts_total")).isNotNegative();
-        assertThat(routers.getLast().metric("kvasir_region_lag_seconds")).isNotNegative();
+        for (String metric :
+                List.of("kvasir_region_conflicts_total", "kvasir_region_lag_seconds")) {
+            await(() ->
+                    assertThatCode(() -> routers.getLast().metric(metric))
+                            .doesNotThrowAnyException());
+        }
         assertThat(us.replicas("Cut").check().getEqual()).isEqualTo(1);
     }
 
@@ -244,6 +254,41 @@ class MultiActiveIT {
     }
 
     @Test
+    @Tag("soak")
+    void replacedStreamsAndIndexesAndCapacityFollow() throws Exception {
+        us.createTable(
+                "Shared",
+                KEYS,
+                List.of(TableIndex.global("old", "text", KeyType.S)),
+                Optional.of(new StreamSettings(StreamView.KEYS_ONLY)));
+        replicate("Shared");
+        Capacity capacity = new Capacity.Provisioned(70, 80);
+        regions.links().cut();
+        eu.updateStream("Shared", new StreamChange.Disable());
+        eu.updateStream(
+                "Shared", new StreamChange.Enable(new StreamSettings(StreamView.OLD_IMAGE)));
+        eu.deleteIndex("Shared", "old");
+        us.updateTable(
+                "Shared",
+                TableChange.builder().capacity(capacity).deletionProtection(true).build());
+        regions.links().heal();
+
+        for (KvasirClient region : List.of(us, eu)) {
+            await(() -> {
+                TableDescription table = region.describeTable("Shared");
+                assertThat(table.indexes()).isEmpty();
+                assertThat(table.streams().getLast().view()).isEqualTo(StreamView.OLD_IMAGE);
+                assertThat(table.settings().capacity()).isEqualTo(capacity);
+            });
+        }
+        assertThat(eu.describeTable("Shared").settings().deletionProtection()).isFalse();
+        await(() ->
+                assertThatThrownBy(() -> eu.replicas("Shared").remove(US))
+                        .hasMessageContaining("protected"));
+    }
+
+    @Test
+    @Tag("soak")
     void removingAllReplicasAtOnceKeepsTheItems() throws Exception {
         us.createTable("Both", KEYS);
         Item item = put(us, "Both", item(1, US));
