@@ -151,7 +151,7 @@ final class RegionHistory {
 
     /// Checks that the regions are equal, and that each key has its highest acknowledged write.
     Verdict check(List<SimulatedRegion> regions) {
-        for (int number = 0; number < KEYS; number++) {
+        for (int number = 0; number < KEYS && violations.isEmpty(); number++) {
             check(regions, number);
         }
         return violations.isEmpty()

@@ -60,6 +60,7 @@ public final class RegionRun {
     private static final Duration ROUND = Duration.ofMillis(250);
     private static final Duration SETTLE_PERIOD = Duration.ofSeconds(1);
     private static final int NESTING_MAX = 2;
+    private static final int LAST_WRITES = 20;
 
     final RegionHistory history;
     final boolean keepsTombstones;
@@ -77,6 +78,7 @@ public final class RegionRun {
     private Site home;
 
     private boolean faulty = true;
+    private boolean stallsBatches;
     private int nesting;
     private int ids;
 
@@ -167,11 +169,16 @@ public final class RegionRun {
         simulation.runFor(ROUND);
     }
 
-    private void work(Site site) {
-        Optional<Table> table = site.cluster.table();
-        table.filter(each -> faulty && each.state() == Table.State.ACTIVE)
+    private void write(Site site) {
+        site.cluster
+                .table()
+                .filter(each -> faulty && each.state() == Table.State.ACTIVE)
                 .ifPresent(each -> attempt(() -> history.write(site.cluster, each)));
-        table.flatMap(Coordinator::replica).ifPresent(site.coordinators::add);
+    }
+
+    private void work(Site site) {
+        write(site);
+        site.cluster.table().flatMap(Coordinator::replica).ifPresent(site.coordinators::add);
         for (PeerRoute replica : List.copyOf(site.coordinators)) {
             attempt(() -> {
                 if (!new Coordinator(site.region, replica).step()) {
@@ -251,12 +258,31 @@ public final class RegionRun {
             sites.stream()
                     .filter(other -> force && (other.equals(site) || !isListed(other)))
                     .forEach(other -> other.cluster.table().ifPresent(history::giveUp));
+            if (force) {
+                lose(site);
+            }
             membership(home).remove(SimulatedRegion.TABLE, site.cluster.name, force);
         } else if (table.filter(
                         each -> each.state() == Table.State.ACTIVE && !removed.contains(each.id()))
                 .isPresent()) {
             home = site;
         }
+    }
+
+    /// Cuts a region off while its last writes are on their way into one other region.
+    private void lose(Site site) {
+        for (int i = 0; i < LAST_WRITES; i++) {
+            write(site);
+        }
+        stallsBatches = true;
+        for (Job job : home.region.jobs().list(Link.JOB, "")) {
+            Link link = new Link(home.region, job.state(LinkState.parser()));
+            link.cursors().forEach(cursor -> attempt(() -> link.advance(cursor)));
+        }
+        stallsBatches = false;
+        sites.stream()
+                .filter(other -> !other.equals(site))
+                .forEach(other -> cutLinks.add(Set.of(site.cluster.name, other.cluster.name)));
     }
 
     private Membership membership(Site site) {
@@ -292,7 +318,10 @@ public final class RegionRun {
     private void awaitRest() {
         simulation.runFor(ExpiryTimes.DELETED_WITHIN.plusSeconds(RegionHistory.LIFE_SECONDS_MAX));
         long version = HybridTime.ofMillis(home.cluster.now().plusSeconds(3).toEpochMilli());
-        for (int i = 0; !members().stream().allMatch(member -> isAtRest(member, version)); i++) {
+        for (int i = 0;
+                history.violations.isEmpty()
+                        && !members().stream().allMatch(member -> isAtRest(member, version));
+                i++) {
             if (i == QUIET_ROUNDS_MAX) {
                 throw new AssertionError(
                         "the regions did not come to rest: "
@@ -327,7 +356,7 @@ public final class RegionRun {
 
     /// Makes a call whose request or response can be lost, and which can take effect much later, or
     /// twice.
-    <T> T unreliably(Supplier<T> call) {
+    private <T> T unreliably(Supplier<T> call) {
         interleave();
         if (faultOneIn(30)) {
             lateCalls.add(() -> {
@@ -343,6 +372,17 @@ public final class RegionRun {
             throw failure("the response is lost");
         }
         return result;
+    }
+
+    /// Applies a batch of replicated writes unreliably.
+    <T> T deliver(Supplier<T> batch) {
+        if (stallsBatches) {
+            lateCalls.add(() -> {
+                var _ = batch.get();
+            });
+            throw failure("the batch is late");
+        }
+        return unreliably(batch);
     }
 
     private void attempt(Runnable work) {

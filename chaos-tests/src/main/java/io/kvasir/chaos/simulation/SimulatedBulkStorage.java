@@ -119,8 +119,7 @@ final class SimulatedBulkStorage implements BulkStorage {
     @Override
     public List<LoadOutcome> replicate(
             long generation, List<ItemRecord> records, Deadline deadline) {
-        return run.unreliably(
-                () -> records.stream().map(record -> load(generation, record)).toList());
+        return run.deliver(() -> records.stream().map(record -> load(generation, record)).toList());
     }
 
     private LoadOutcome load(long generation, ItemRecord record) {
