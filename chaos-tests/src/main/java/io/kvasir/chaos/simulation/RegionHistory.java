@@ -39,6 +39,7 @@ final class RegionHistory {
     private final RandomGenerator random;
     private final List<Write> writes = new ArrayList<>();
     private final Set<String> lostTables = new HashSet<>();
+    private final Set<ItemRecord> applied = new HashSet<>();
     private final List<BooleanSupplier> unresolved = new ArrayList<>();
 
     /// The highest version that each global key has had. Keyspaces are unique across regions.
@@ -134,11 +135,12 @@ final class RegionHistory {
         unresolved.removeIf(BooleanSupplier::getAsBoolean);
     }
 
-    /// Checks that a replicated write neither revives nor rolls back an item.
+    /// Checks that a replicated write takes effect once, and neither revives nor rolls back an
+    /// item.
     void applied(ItemRecord record) {
         Bytes key = ItemCodec.fromWire(record.getKey());
         long latest = highest.merge(key, record.getVersion(), Math::max);
-        if (record.hasItem() && record.getVersion() < latest) {
+        if (!applied.add(record) || (record.hasItem() && record.getVersion() < latest)) {
             violations.add(
                     "version " + record.getVersion() + " of " + key + " returned after " + latest);
         }
