@@ -11,6 +11,7 @@ import io.kvasir.model.table.JobTable;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.ManagedState;
+import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ManagedCodec;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.internal.v1.CreateManagedRequest;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
 /// The kvasir.internal.v1.ManagedTables service, which is linearizable like [TablesService].
 final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase {
     private final TablesService tables;
+    private final TableSizes sizes;
     private final LeaderGate gate;
     private final Supplier<ClusterState> state;
     private final TableWaits waits;
@@ -32,11 +34,13 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
 
     ManagedTablesService(
             TablesService tables,
+            TableSizes sizes,
             LeaderGate gate,
             Supplier<ClusterState> state,
             TableWaits waits,
             InstantSource clock) {
         this.tables = tables;
+        this.sizes = sizes;
         this.gate = gate;
         this.state = state;
         this.waits = waits;
@@ -94,7 +98,11 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                 () -> {
                     gate.requireLeading();
                     waits.awaitLevel(Level.CHANGE_LOG);
-                    return tables.response(call.call());
+                    // Without auto scaling, whose units must not be copied to backups and other
+                    // regions.
+                    return TableResponse.newBuilder()
+                            .setTable(ClusterCodec.toWire(sizes.of(call.call())))
+                            .build();
                 });
     }
 }

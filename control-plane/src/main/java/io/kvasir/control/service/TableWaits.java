@@ -62,6 +62,12 @@ public final class TableWaits {
         awaitAbsent(name, TableEntry::isDeleted);
     }
 
+    /// Waits until a deleted table is no longer retained for its archive, so that its name is free
+    /// as soon as that of any other. On timeout it returns.
+    void awaitArchived(TableName name) throws InterruptedException {
+        awaitAbsent(name, entry -> entry.table().managed().retainedUntil().isPresent());
+    }
+
     /// Returns the table once it is active, or in its current state on timeout.
     Table awaitCreated(Table table) throws InterruptedException {
         Predicate<TableEntry> isThis = entry -> entry.table().keyspace().equals(table.keyspace());

@@ -83,7 +83,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
 
     /// The internal service for the managed state of the same tables.
     public BindableService managed() {
-        return new ManagedTablesService(this, gate, state, waits, clock);
+        return new ManagedTablesService(this, sizes, gate, state, waits, clock);
     }
 
     @Override
@@ -180,7 +180,10 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                 reply,
                 () -> {
                     TableName name = JobTable.requireOther(new TableName(request.getTable()));
-                    return response(run(new Command.DeleteTable(name, clock.instant())));
+                    TableResponse deleted =
+                            response(run(new Command.DeleteTable(name, clock.instant())));
+                    waits.awaitArchived(name);
+                    return deleted;
                 });
     }
 
@@ -256,7 +259,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
         return page.build();
     }
 
-    TableResponse response(Table table) {
+    private TableResponse response(Table table) {
         return sized(sizes.of(table));
     }
 
