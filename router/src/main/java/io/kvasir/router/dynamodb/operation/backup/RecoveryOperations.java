@@ -20,6 +20,7 @@ import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.SimpleOperation;
+import io.kvasir.router.dynamodb.operation.table.TableNameCheck;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.router.strong.StrongTables;
@@ -51,11 +52,12 @@ public final class RecoveryOperations {
 
     public List<Operation> all() {
         return List.of(
-                new SimpleOperation(UPDATE, this::update),
+                new SimpleOperation(UPDATE, this::update, TableNameCheck::requireLength),
                 new SimpleOperation(
                         structure("DescribeContinuousBackupsInput")
                                 .require("TableName", Shapes.TABLE),
-                        this::describe));
+                        this::describe,
+                        TableNameCheck::requireLength));
     }
 
     private byte[] update(Structure request, Call call) {

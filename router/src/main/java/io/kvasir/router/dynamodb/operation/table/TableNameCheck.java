@@ -6,7 +6,7 @@ import io.kvasir.router.dynamodb.json.Structure;
 import org.jspecify.annotations.Nullable;
 
 /// The `TableName` checks that table operations run before the shape's constraints.
-final class TableNameCheck {
+public final class TableNameCheck {
     private TableNameCheck() {}
 
     static void requirePresent(Structure request) {
@@ -16,7 +16,7 @@ final class TableNameCheck {
         }
     }
 
-    static void requireLength(Structure request) {
+    public static void requireLength(Structure request) {
         requirePresent(request);
         @Nullable String name = request.text("TableName");
         if (name == null || name.startsWith("arn:")) {
