@@ -34,12 +34,17 @@ import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.RegionLinkGrpc;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.CacheGrpc;
 import io.kvasir.proto.v1.ChangesGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.DataGrpc;
+import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.GroupsGrpc;
+import io.kvasir.proto.v1.MaintenanceGrpc;
+import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.TableWarnings;
@@ -64,6 +69,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -118,7 +124,35 @@ class SecuredRouterTest {
             UpdateTable | dynamodb:UpdateTableReplicaAutoScaling | things | @T throughput_changes{read_scaling{}}
             UpdateTable | dynamodb:PutResourcePolicy | things | @T resource_policy_change{policy{}}
             UpdateTable | dynamodb:DeleteResourcePolicy | things/stream/* | @T resource_policy_change{stream:1}
+            CreateBackup | dynamodb:CreateBackup | things | tables:'things'
+            DescribeBackup | dynamodb:DescribeBackup | */backup/1 | id:'1'
+            DeleteBackup | dynamodb:DeleteBackup | */backup/1 | id:'1'
+            ListBackups | dynamodb:ListBackups | * |
+            ListRecoverableTables | dynamodb:ListBackups | things | @T
+            UpdateRecovery | dynamodb:UpdateContinuousBackups | things | @T
+            DescribeRecovery | dynamodb:DescribeContinuousBackups | things | @T
+            RestoreTable | dynamodb:RestoreTableToPointInTime | things | source{@T} target_table:'copy'
+            RestoreTable | dynamodb:RestoreTableFromBackup | */backup/1 | source{backup_id:'1'} target_table:'copy'
+            DescribeRestore | dynamodb:DescribeTable | things | target_table:'things'
+            RestoreItems | dynamodb:RestoreTableToPointInTime | things | @T
+            AddReplica | dynamodb:CreateTableReplica | copy | table:'copy'
+            RemoveReplica | dynamodb:DeleteTableReplica | copy | table:'copy'
+            ListReplicas | dynamodb:DescribeTable | things | @T
+            CheckReplicas | dynamodb:Scan | things | @T
+            Cut | kvasir:Replicate | things | route{@T}
+            RegionLink/Scan | kvasir:Replicate | things | route{@T}
+            ReadLog | kvasir:Replicate | things | route{@T}
+            Gossip | kvasir:Replicate | things | route{@T}
+            Join | kvasir:ManageReplica | copy | route{table:'copy'}
+            Gossip | kvasir:ManageReplica | copy | route{table:'copy'} leave:true
+            Forward | kvasir:ManageReplica | copy | route{table:'copy'}
             DescribeCluster | kvasir:DescribeCluster | |
+            CheckHealth | kvasir:DescribeCluster | |
+            DescribeZones | kvasir:DescribeCluster | |
+            GetDiagnostics | kvasir:GetDiagnostics | |
+            RecoverCluster | kvasir:RecoverCluster | |
+            RecoverPartitions | kvasir:RecoverPartitions | |
+            SetLeaderZone | kvasir:SetLeaderZone | |
             WatchMap | kvasir:WatchMap | |
             ListOperations | kvasir:ListOperations | |
             SplitPartition | kvasir:SplitPartition | |
@@ -133,6 +167,13 @@ class SecuredRouterTest {
     private static final String GET = "@T key @K";
     private static final String DENIED = "is not authorized to perform";
     private static final String EVERYTHING = "{'Effect':'Allow','Action':'*','Resource':'*'}";
+
+    /// The second actions of methods that need two, on a table that only those use.
+    private static final String ON_COPY =
+            Stream.of("dynamodb:PutItem", "dynamodb:UpdateTable", "kvasir:Replicate")
+                    .map(action -> new Row("", action, "copy", "").statement("Allow"))
+                    .collect(Collectors.joining(","));
+
     private static final String POLICY =
             """
             {"Version": "2012-10-17", "Statement": [{"Sid": "Guests", "Effect": "Allow", "Resource": "*",
@@ -152,6 +193,10 @@ class SecuredRouterTest {
                             CacheGrpc.getServiceDescriptor(),
                             ChangesGrpc.getServiceDescriptor(),
                             GroupsGrpc.getServiceDescriptor(),
+                            BackupsGrpc.getServiceDescriptor(),
+                            MaintenanceGrpc.getServiceDescriptor(),
+                            RegionsGrpc.getServiceDescriptor(),
+                            RegionLinkGrpc.getServiceDescriptor(),
                             TablesGrpc.getServiceDescriptor(),
                             ClusterGrpc.getServiceDescriptor())
                     .flatMap(service -> service.getMethods().stream())
@@ -183,7 +228,7 @@ class SecuredRouterTest {
     static void start(@TempDir Path directory) throws IOException {
         Map<String, String> users = new LinkedHashMap<>();
         rows().forEach(row -> {
-            users.put(row.user("only"), row.statement("Allow"));
+            users.put(row.user("only"), row.statement("Allow") + "," + ON_COPY);
             users.put(row.user("except"), EVERYTHING + "," + row.statement("Deny"));
         });
         users.put(
@@ -221,10 +266,10 @@ class SecuredRouterTest {
                                 .results()
                                 .map(MatchResult::group))
                 .hasSameElementsAs(METHODS.stream().map(MethodDescriptor::getServiceName).toList());
-        assertThat(rows().map(Row::method))
+        assertThat(rows().map(row -> method(row.method()).getFullMethodName()))
                 .as("a new method needs a rule in MethodRules and a row here")
                 .hasSameElementsAs(
-                        METHODS.stream().map(MethodDescriptor::getBareMethodName).toList());
+                        METHODS.stream().map(MethodDescriptor::getFullMethodName).toList());
     }
 
     @ParameterizedTest
@@ -467,12 +512,14 @@ class SecuredRouterTest {
     }
 
     private static String call(Channel channel, String name, String request) {
-        MethodDescriptor<?, ?> method =
-                METHODS.stream()
-                        .filter(each -> name.equals(each.getBareMethodName()))
-                        .findFirst()
-                        .orElseThrow();
-        return new Call(channel, method).send(request).finish();
+        return new Call(channel, method(name)).send(request).finish();
+    }
+
+    private static MethodDescriptor<?, ?> method(String name) {
+        return METHODS.stream()
+                .filter(each -> each.getFullMethodName().matches(".*[./]" + name))
+                .findFirst()
+                .orElseThrow();
     }
 
     /// A call of any method in protobuf's text format. Its events are responses, after `OK`, and
@@ -520,7 +567,11 @@ class SecuredRouterTest {
 
         @Override
         public void onMessage(Message response) {
-            events.add("OK " + TextFormat.printer().printToString(response));
+            // Diagnostics quote the denials of other calls in their metrics and logs.
+            events.add(
+                    response instanceof Diagnostics
+                            ? "OK"
+                            : "OK " + TextFormat.printer().printToString(response));
         }
 
         @Override

@@ -187,6 +187,18 @@ class AuthorizationTest {
         assertThat(table.asAnn(row.operation(), row.request())).doesNotContain(DENIED);
     }
 
+    @Test
+    void replicaUpdatesNeedTheirOwnActions() {
+        String update = "TableName:'tab',ReplicaUpdates:[{ACTION:{RegionName:'eu-west-1'}}]";
+        table.grant("{Effect:'Allow',Action:'dynamodb:UpdateTable',Resource:'*'}");
+        for (String action : List.of("Create", "Delete")) {
+            assertThat(table.asAnn("UpdateTable", update.replace("ACTION", action)))
+                    .contains(DENIED, action + "TableReplica");
+        }
+        table.grant(EVERYTHING + ",{Effect:'Deny',Action:'dynamodb:Scan',Resource:'@T'}");
+        assertThat(table.asAnn("UpdateTable", update.replace("ACTION", "Create"))).contains(DENIED);
+    }
+
     static Stream<Row> copies() {
         return all().filter(row -> row.operation().matches("(Restore|Export|Import).*"));
     }

@@ -26,10 +26,16 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.model.table.ResourcePolicy;
+import io.kvasir.model.table.ResourcePolicyChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
+import io.kvasir.model.table.TableChange;
+import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.proto.v1.RestoreItemsRequest;
+import io.kvasir.proto.v1.RestoreSource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -41,7 +47,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.function.Consumer;
 import javax.net.ssl.TrustManager;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -68,11 +76,24 @@ class SecuredClusterIT {
                "Condition": {"ForAllValues:StringEquals": {"dynamodb:LeadingKeys": "${aws:username}"}}}]}
             """;
 
+    private static final String ALL_TABLES =
+            """
+            {"Version": "2012-10-17", "Statement": [
+              {"Effect": "Allow", "Action": "dynamodb:*", "Resource": "*"}]}
+            """;
+    private static final String NO_SCANS =
+            """
+            {"Version": "2012-10-17", "Statement": [
+              {"Effect": "Deny", "Principal": "*", "Action": "dynamodb:Scan", "Resource": "*"}]}
+            """;
+
     @TempDir static Path directory;
     private static IssuedCertificate member;
     private static IssuedCertificate router;
     private static AwsBasicCredentials nina;
     private static AwsBasicCredentials worker;
+    private static AwsBasicCredentials copier;
+    private static AwsBasicCredentials admin;
     private static RunningCluster cluster;
 
     @BeforeAll
@@ -85,7 +106,11 @@ class SecuredClusterIT {
                         "nina",
                         "--policy=" + Files.writeString(directory.resolve("own.json"), OWN_NOTES));
         worker = addUser("worker --allow=read-write --table=Notes");
-        AwsBasicCredentials admin = addUser("admin --allow=admin");
+        copier =
+                addUser(
+                        "copier",
+                        "--policy=" + Files.writeString(directory.resolve("all.json"), ALL_TABLES));
+        admin = addUser("admin --allow=admin");
         cluster =
                 RunningCluster.startNew(
                         Files.createDirectory(directory.resolve("data")), SecuredClusterIT::secure);
@@ -141,6 +166,51 @@ class SecuredClusterIT {
                             assertThatExceptionOfType(AccessDeniedException.class)
                                     .isThrownBy(request));
             assertThat(client.get(GetItem.from("Notes", own).strong()).item()).contains(own);
+        }
+    }
+
+    @Test
+    void policyOfATableGovernsItsBackupsEvenAfterItIsReplaced() {
+        KeySchema schema = KeySchema.of("owner", KeyType.S, "id", KeyType.S);
+        var policy =
+                new ResourcePolicyChange(
+                        OptionalInt.empty(),
+                        Optional.of(new ResourcePolicy(NO_SCANS, "1")),
+                        Optional.empty());
+        try (KvasirClient client = builder(copier).build();
+                KvasirClient root = builder(admin).build()) {
+            root.createTable("Secrets", schema);
+            root.put(PutItem.into("Secrets", key("otis", "pin")));
+            root.updateTable("Secrets", TableChange.builder().resourcePolicy(policy).build());
+            String id = client.backups().create("Secrets").getFirst().getId();
+            client.backups().await(id);
+            var items =
+                    RestoreItemsRequest.newBuilder()
+                            .setTable("Notes")
+                            .setSource(RestoreSource.newBuilder().setBackupId(id))
+                            .addKeys(ItemCodec.toWire(key("otis", "pin")))
+                            .build();
+            List<ThrowingCallable> copies =
+                    List.of(
+                            () -> client.backups().restore(id, "Copy"),
+                            () -> client.backups().restoreItems(items));
+            Consumer<ThrowingCallable> denied =
+                    copy ->
+                            assertThatExceptionOfType(AccessDeniedException.class)
+                                    .isThrownBy(copy)
+                                    .withMessageContaining("dynamodb:Scan");
+            copies.forEach(denied);
+
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> root.deleteTable("Secrets"));
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> client.createTable("Secrets", schema));
+            copies.forEach(denied);
+            assertThat(root.backups().restoreItems(items).getDifferencesCount())
+                    .as("with kvasir:RecoverResourcePolicy")
+                    .isOne();
         }
     }
 
