@@ -52,6 +52,11 @@ resource "aws_dynamodb_table" "orders" {
     non_key_attributes = ["day"]
   }
 
+  point_in_time_recovery {
+    enabled                 = true
+    recovery_period_in_days = 14
+  }
+
   ttl {
     enabled        = true
     attribute_name = "expires"

@@ -46,6 +46,16 @@ resource "aws_dynamodb_table" "orders" {
     non_key_attributes = ["day"]
   }
 
+  point_in_time_recovery {
+    enabled                 = true
+    recovery_period_in_days = 7
+  }
+
+  replica {
+    region_name    = "eu-west-1"
+    propagate_tags = true
+  }
+
   ttl {
     enabled        = true
     attribute_name = "expires"

@@ -1,12 +1,15 @@
 package io.kvasir.sdk;
 
 import io.kvasir.cli.dev.RunningCluster;
+import io.kvasir.cli.local.ServerProcess.Role;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -20,6 +23,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 /// A test fixture that provides one shared cluster and a client. The cluster starts with the first
 /// test and stops after the last.
 final class Cluster implements ParameterResolver {
+    static final List<String> STRETCHED_OVER = List.of("us-east-1", "us-east-2", "us-west-2");
     static final StaticCredentialsProvider CREDENTIALS =
             StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any"));
 
@@ -51,10 +55,29 @@ final class Cluster implements ParameterResolver {
         }
     }
 
+    /// Starts a separate cluster with a node in each of [#STRETCHED_OVER].
+    static RunningCluster startStretched(Path directory) throws IOException {
+        Iterator<String> zones = STRETCHED_OVER.iterator();
+        return RunningCluster.startNew(
+                directory,
+                server -> {
+                    if (server.role() == Role.NODE) {
+                        server.change("zone", zones.next());
+                    } else if (server.role() == Role.CONTROL_PLANE) {
+                        server.change("regions", String.join(",", STRETCHED_OVER));
+                    }
+                });
+    }
+
     static DynamoDbClient connect(URI endpoint) {
+        return connect(endpoint, "us-east-1");
+    }
+
+    /// @param region the region to sign for
+    static DynamoDbClient connect(URI endpoint, String region) {
         return DynamoDbClient.builder()
                 .endpointOverride(endpoint)
-                .region(Region.US_EAST_1)
+                .region(Region.of(region))
                 .credentialsProvider(CREDENTIALS)
                 .httpClientBuilder(UrlConnectionHttpClient.builder())
                 .build();

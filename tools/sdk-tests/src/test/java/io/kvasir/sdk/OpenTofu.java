@@ -94,13 +94,21 @@ final class OpenTofu implements AutoCloseable {
     }
 
     /// Replaces the configuration, applies it, and asserts that the next plan is empty.
-    void apply(String configuration) throws IOException, InterruptedException {
+    ///
+    /// @param overrides override files for this call only
+    void apply(String configuration, String... overrides) throws IOException, InterruptedException {
         Files.copy(
                 CONFIGURATIONS.resolve(configuration),
                 directory.resolve("main.tf"),
                 StandardCopyOption.REPLACE_EXISTING);
+        for (String file : overrides) {
+            Files.copy(CONFIGURATIONS.resolve(file), directory.resolve(file));
+        }
         run("apply", "-auto-approve");
         run("plan", "-detailed-exitcode");
+        for (String file : overrides) {
+            Files.delete(directory.resolve(file));
+        }
     }
 
     void destroy() throws IOException, InterruptedException {
