@@ -351,24 +351,23 @@ public final class RestorePoints {
         TableArchive archive = archive(point);
         Timeline timeline = archive.timeline();
         if (timeline.end() < point.getVersion()) {
+            // Looked up first: a deleted table is released only after its last segment is written.
+            Optional<LiveTable> live =
+                    context.archiving(point.getTable().getName(), archive.id(), point.getArchive());
             if (timeline.end() > 0
                     && archive.withTimeline(newer ->
                             archive.manifest(newer.lastSegment().orElseThrow()).getDeleted())) {
                 return Math.min(point.getVersion(), archive.timeline().end());
             }
-            context.archiving(point.getTable().getName(), archive.id(), point.getArchive())
-                    .ifPresent(table ->
-                            new LogArchiver(
+            live.ifPresent(table ->
+                    new LogArchiver(
+                                    context,
+                                    new TableCapture(
                                             context,
-                                            new TableCapture(
-                                                    context,
-                                                    table,
-                                                    () ->
-                                                            Deadline.after(
-                                                                    CALL_SECONDS,
-                                                                    TimeUnit.SECONDS)),
-                                            archive)
-                                    .extend(timeline, point.getVersion()));
+                                            table,
+                                            () -> Deadline.after(CALL_SECONDS, TimeUnit.SECONDS)),
+                                    archive)
+                            .extend(timeline, point.getVersion()));
         }
         return point.getVersion();
     }
