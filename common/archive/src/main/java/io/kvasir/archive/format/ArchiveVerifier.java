@@ -63,7 +63,7 @@ public final class ArchiveVerifier {
                 .forEach(name ->
                         gaps.add(
                                 name
-                                        + " is missing: the backup is still running, was abandoned, or has lost it"));
+                                        + " is missing: the backup is still running or was abandoned"));
         TableArchive.all(archive, "").forEach(this::table);
         MapCopies.clusters(archive)
                 .forEach(cluster -> check(() -> MapCopies.newest(archive, cluster)));

@@ -22,7 +22,7 @@ public final class BackupCatalog {
     private static final String DATA = "backup-data/";
     private static final Pattern ID = Pattern.compile("\\d{14}-[0-9a-f]{8}");
     private static final Pattern ENTRY =
-            Pattern.compile("(" + ID + ")/(?:manifest|deleted-([0-9a-f]{16}))");
+            Pattern.compile("(" + ID + ")/(?:manifest|complete|deleted-([0-9a-f]{16}))");
     private static final Duration TOMBSTONE_LIFE = Duration.ofDays(7);
 
     private final BackupStore archive;
@@ -54,8 +54,10 @@ public final class BackupCatalog {
         return List.copyOf(ids);
     }
 
+    /// @throws CorruptArchiveException if the backup's manifest is corrupt or lost
     public Optional<Backup> describe(String id) {
-        return find(id).map(BackupManifest::getBackup);
+        return find(id).or(() -> isMarked(id) ? Optional.of(manifest(id)) : Optional.empty())
+                .map(BackupManifest::getBackup);
     }
 
     public Optional<BackupManifest> find(String id) {
@@ -69,7 +71,7 @@ public final class BackupCatalog {
                         () -> new CorruptArchiveException(manifestName(id), "is missing"));
     }
 
-    /// Returns the names of the absent manifests of backups that have data.
+    /// Returns the names of the absent manifests of incomplete backups that have data.
     List<String> absentManifests() {
         SortedSet<String> ids = new TreeSet<>();
         archive.list(DATA).forEach(name -> ids.add(name.split("/", 2)[0]));
@@ -81,8 +83,11 @@ public final class BackupCatalog {
         return new DataWriter(archive, DATA + id + "/", earlier, random);
     }
 
+    /// The marker distinguishes a lost manifest from one that was never written.
     public void commit(BackupManifest manifest) {
-        archive.put(manifestName(manifest.getBackup().getId()), manifest);
+        String id = manifest.getBackup().getId();
+        archive.put(manifestName(id), manifest);
+        archive.mark(markerName(id));
     }
 
     /// Returns the items that the table had at the backup's version, in key order.
@@ -120,8 +125,13 @@ public final class BackupCatalog {
     }
 
     private void purge(String id) {
+        archive.delete(markerName(id));
         archive.delete(manifestName(id));
         archive.deleteAll(DATA + id + "/");
+    }
+
+    private boolean isMarked(String id) {
+        return isId(id) && !archive.list(markerName(id)).isEmpty() && !isDeleted(id);
     }
 
     private boolean isDeleted(String id) {
@@ -130,6 +140,10 @@ public final class BackupCatalog {
 
     private List<Matcher> entries() {
         return archive.list(ROOT).stream().map(ENTRY::matcher).filter(Matcher::matches).toList();
+    }
+
+    private static String markerName(String id) {
+        return ROOT + id + "/complete";
     }
 
     private static String manifestName(String id) {

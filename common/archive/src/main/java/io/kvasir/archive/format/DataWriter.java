@@ -6,6 +6,7 @@ import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.ArchiveFiles;
 import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.ArchiveRecords;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -15,6 +16,7 @@ import java.util.random.RandomGenerator;
 public final class DataWriter {
 
     private static final int FILES_MAX = 256;
+    private static final int ATTEMPTS_MAX = 4;
 
     /// The approximate heap size of a record beyond its content.
     static final int RECORD_OVERHEAD_BYTES = 128;
@@ -25,6 +27,7 @@ public final class DataWriter {
     private final List<ArchiveFile> files;
     private final List<ArchiveRecord> buffer = new ArrayList<>();
     private long bufferedBytes;
+    private boolean hasStored;
 
     DataWriter(
             BackupStore archive, String prefix, List<ArchiveFile> earlier, RandomGenerator random) {
@@ -82,9 +85,26 @@ public final class DataWriter {
         String name = prefix + BackupStore.hex(random.nextLong());
         return ArchiveFile.newBuilder()
                 .setName(name)
-                .setStoredBytes(archive.put(name, content))
+                .setStoredBytes(put(name, content))
                 .setHashMin(-1)
                 .setVersionMin(Long.MAX_VALUE);
+    }
+
+    /// Retries once there is work to lose: after a failure, the caller writes all objects again.
+    private int put(String name, MessageLite content) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                int bytes = archive.put(name, content);
+                hasStored = true;
+                return bytes;
+            } catch (UncheckedIOException e) {
+                if (!hasStored
+                        || attempt == ATTEMPTS_MAX
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private static void widen(ArchiveFile.Builder file, long hash, long version) {

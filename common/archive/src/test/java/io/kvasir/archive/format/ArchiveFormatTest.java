@@ -15,6 +15,7 @@ import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.Table;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -81,7 +83,7 @@ class ArchiveFormatTest {
     void namesEachCorruptTruncatedOrSwappedObject() throws IOException {
         writeSample(plain);
         byte[] other = objects.get(objects.list("tables/").getFirst().key(), Integer.MAX_VALUE);
-        for (String name : names("(backup|recovery|maps).*")) {
+        for (String name : names("(backup|recovery|maps).*(?<!/complete)")) {
             byte[] intact = objects.get(name, Integer.MAX_VALUE);
             byte[] flipped = intact.clone();
             flipped[random.nextInt(flipped.length)] ^= 1;
@@ -101,7 +103,7 @@ class ArchiveFormatTest {
     @Test
     void namesEachMissingObject() throws IOException {
         writeSample(plain);
-        for (String name : names(".*(data/|base-|log-0+a-).*")) {
+        for (String name : names(".*(data/|/manifest$|base-|log-0+a-).*")) {
             byte[] intact = objects.get(name, Integer.MAX_VALUE);
             objects.delete(name);
             assertThat(problems(plain)).containsExactly("archive object " + name + " is missing");
@@ -110,6 +112,55 @@ class ArchiveFormatTest {
                     .hasMessageContaining(name);
             objects.put(name, intact);
         }
+    }
+
+    @Test
+    void backupWithLostManifestIsCorruptUntilDeleted() {
+        writeSample(plain);
+        BackupCatalog catalog = new BackupCatalog(plain);
+        objects.delete("backups/" + BACKUP + "/manifest");
+        assertThatThrownBy(() -> catalog.describe(BACKUP))
+                .hasMessageEndingWith("manifest is missing");
+
+        catalog.delete(BACKUP, 1);
+        assertThat(catalog.describe(BACKUP)).isEmpty();
+        assertThat(problems(plain)).isEmpty();
+    }
+
+    @Test
+    void writerOutlastsSporadicFailuresButNotAnOutage() {
+        Iterator<Boolean> succeeds = List.of(true, false, false, true).iterator();
+        DataWriter writer =
+                new BackupCatalog(new BackupStore(new FlakyStore(succeeds), ArchiveKeys.NONE))
+                        .writer(BACKUP, List.of(), random);
+
+        write(writer, record("a", 1, "1"));
+        assertThat(write(writer, record("b", 2, "1"))).hasSize(2);
+        assertThatThrownBy(() -> write(writer, record("c", 3, "1")))
+                .isInstanceOf(UncheckedIOException.class);
+    }
+
+    /// A store that keeps nothing, and whose writes fail unless the script says otherwise.
+    private record FlakyStore(Iterator<Boolean> succeeds) implements ObjectStore {
+        @Override
+        public void put(String key, byte[] content) throws IOException {
+            if (!succeeds.hasNext() || !succeeds.next()) {
+                throw new IOException("unavailable");
+            }
+        }
+
+        @Override
+        public InputStream open(String key) {
+            return InputStream.nullInputStream();
+        }
+
+        @Override
+        public List<Entry> list(String prefix) {
+            return List.of();
+        }
+
+        @Override
+        public void delete(String key) {}
     }
 
     @Test
