@@ -35,7 +35,9 @@ spec:
   replicas: {{ .values.replicas }}
   # The pods become ready only once a quorum is running.
   podManagementPolicy: Parallel
-  updateStrategy: {type: {{ $strategy }}{{ if eq $strategy "OnDelete" }}, rollingUpdate: null{{ end }}}
+  {{- if eq $strategy "OnDelete" }}
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "kvasir.selector" . | nindent 6 }}

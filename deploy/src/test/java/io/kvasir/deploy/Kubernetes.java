@@ -25,6 +25,7 @@ final class Kubernetes implements AutoCloseable {
                 new Programs(
                         home,
                         "etcd",
+                        "etcdctl",
                         "kube-apiserver",
                         "kube-controller-manager",
                         "kubectl",
@@ -46,6 +47,9 @@ final class Kubernetes implements AutoCloseable {
                 """,
                 etcd,
                 "http://127.0.0.1:" + ports.next());
+        eventually()
+                .untilAsserted(() ->
+                        programs.start("etcdctl --endpoints=$1 endpoint health", etcd).succeeds());
         programs.start(
                 """
                 kube-apiserver --etcd-servers=$1 --secure-port=$2 --bind-address=127.0.0.1

@@ -3,11 +3,13 @@ package io.kvasir.deploy;
 import static io.kvasir.deploy.Programs.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.testkit.ClusterLock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 class KubernetesIT {
     private static final String REPLICAS = ".spec.replicas";
     private static final String IMAGES = ".items[*].spec.containers[0].image";
+
+    @AutoClose static final ClusterLock LOCK = ClusterLock.acquire();
 
     @TempDir private static Path directory;
     private static Kubernetes kubernetes;
