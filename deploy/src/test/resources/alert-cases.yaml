@@ -1,0 +1,33 @@
+# Cases for `promtool test rules`: waiting times, and the series of control planes that do not lead.
+rule_files: [../../../helm/kvasir/monitoring/alerts.yaml]
+evaluation_interval: 30s
+tests:
+  - name: a restart fires nothing, and a lasting failure does
+    interval: 30s
+    input_series:
+      - {series: 'kvasir_cluster_health{job="kvasir", instance="a"}', values: NaN NaN NaN NaN NaN NaN NaN NaN NaN}
+      - {series: 'kvasir_cluster_health{job="kvasir", instance="b"}', values: 0 1 1 0 1 1 1 2 2}
+      - {series: 'kvasir_control_leading{job="kvasir", instance="b"}', values: 1+0x8}
+      - {series: 'up{job="other"}', values: 0+0x8}
+    promql_expr_test:
+      - {eval_time: 1m, expr: &firing 'count by (alertname) (ALERTS{alertstate="firing"})', exp_samples: []}
+      - eval_time: 3m
+        expr: *firing
+        exp_samples: [{labels: '{alertname="KvasirClusterDegraded"}', value: 1}]
+      - eval_time: 4m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="KvasirClusterDegraded"}', value: 1}
+          - {labels: '{alertname="KvasirClusterUnavailable"}', value: 1}
+  - name: only server errors count, and a missing leader is noticed
+    interval: 1m
+    input_series:
+      - {series: 'kvasir_requests_seconds_count{job="kvasir-a", outcome="CONDITION_FAILED"}', values: 0+60x10}
+      - {series: 'kvasir_requests_seconds_count{job="kvasir-b", outcome="ServiceUnavailable"}', values: 0+60x10}
+      - {series: 'kvasir_control_leading{job="kvasir-a"}', values: 0+0x10}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="KvasirRequestsFailing"}', value: 1}
+          - {labels: '{alertname="KvasirNoControlPlaneLeader"}', value: 1}
