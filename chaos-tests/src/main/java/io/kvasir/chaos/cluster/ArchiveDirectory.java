@@ -13,13 +13,16 @@ import java.util.SequencedMap;
 /// The routers' archive. They reach it through a symbolic link, which an outage turns into a loop:
 /// every access then fails with an I/O error, also for root.
 public final class ArchiveDirectory {
-    private static final String LINK = "archive";
-    private static final String OBJECTS = "archive-objects";
+    /// Its name, next to the directories of the servers.
+    static final String NAME = "archive";
+
+    private static final String LINK = "link";
+    private static final String OBJECTS = "objects";
 
     private final Path parent;
 
-    ArchiveDirectory(Path parent) {
-        this.parent = parent;
+    ArchiveDirectory(Path cluster) {
+        this.parent = cluster.resolve(NAME);
     }
 
     void attach(List<ServerProcess> routers) {

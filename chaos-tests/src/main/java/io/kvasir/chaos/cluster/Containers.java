@@ -144,8 +144,12 @@ public final class Containers implements Backend {
 
     private void shape(CreateContainerCmd create, ServerProcess server) {
         String folder = String.valueOf(server.settings().getParent());
+        String archive = Path.of(folder).resolveSibling(ArchiveDirectory.NAME).toString();
         HostConfig host = Optional.ofNullable(create.getHostConfig()).orElseThrow();
-        create.withHostConfig(host.withBinds(new Bind(folder, new Volume(folder))))
+        create.withHostConfig(
+                        host.withBinds(
+                                new Bind(folder, new Volume(folder)),
+                                new Bind(archive, new Volume(archive))))
                 .withEntrypoint(LOGGED)
                 .withHostName(server.name())
                 .withIpv4Address(Addresses.of(addresses, server.name()));
