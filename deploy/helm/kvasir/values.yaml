@@ -156,6 +156,8 @@ serviceMonitor:
   enabled: false
   interval: 15s
   labels: {}
+  # Also creates a PrometheusRule with the alert rules. Recommended.
+  alerts: false
   # The address of a copy of docs/MONITORING.md, for the alerts' runbook links.
   runbookUrl: ""
   # The names of alerts to omit.

@@ -48,9 +48,7 @@ spec:
     {{- else }}
     - {port: http, path: /metrics, interval: {{ .interval }}}
     {{- end }}
-{{- /* Some collectors install the kind ServiceMonitor alone. */}}
-{{- $kinds := $.Capabilities.APIVersions }}
-{{- if or ($kinds.Has "monitoring.coreos.com/v1/PrometheusRule") (not ($kinds.Has "monitoring.coreos.com/v1/ServiceMonitor")) }}
+{{- if .alerts }}
 {{- $own := printf "namespace=%q, service=%q" $.Release.Namespace (include "kvasir.name" $part) }}
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -32,6 +32,6 @@ triggers:
     options: {batch: 1000, pause: 0.5, from-now: true}
     resources: {limits: {memory: 1Gi}}
     nodeSelector: {disk: none}
-serviceMonitor: {enabled: true, labels: {release: prometheus}, runbookUrl: "https://example.net/runbook", disabledAlerts: [KvasirRequestsSlow]}
+serviceMonitor: {enabled: true, alerts: true, labels: {release: prometheus}, runbookUrl: "https://example.net/runbook", disabledAlerts: [KvasirRequestsSlow]}
 dashboard: {enabled: true}
 networkPolicy: {clients: [{namespaceSelector: {}}]}

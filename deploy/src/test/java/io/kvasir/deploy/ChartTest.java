@@ -377,6 +377,14 @@ class ChartTest {
     }
 
     @Test
+    void addsNoAlertsToAnExistingMonitor() throws IOException {
+        assertThat(render("serviceMonitor: {enabled: true}"))
+                .map(each -> each.get("kind").asText())
+                .contains("ServiceMonitor")
+                .doesNotContain("PrometheusRule");
+    }
+
+    @Test
     void shipsTheDistributionsAlertsForItsOwnPodsAndTheDashboard() throws IOException {
         JsonNode rules = only("PrometheusRule");
         List<String> alerts =
