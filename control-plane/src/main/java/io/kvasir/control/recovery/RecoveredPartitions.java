@@ -128,7 +128,7 @@ final class RecoveredPartitions {
         if (!hasLeader(best)) {
             findings.addRisks(
                     best.partition()
-                            + " has no leader; start the nodes of "
+                            + " has no leader, and may hold tables that the map lacks; start the nodes of "
                             + best.members()
                             + ", or run `kvasir partition recover` afterwards");
         }

@@ -134,8 +134,15 @@ final class RecoveredTables {
     private void adopt(
             int keyspace, CreateTableRequest wanted, Map<String, Table> tables, Instant now) {
         String subject = "keyspace " + new KeyspaceId(keyspace) + " cannot be adopted: ";
-        if (!isUnknown(keyspace)) {
-            throw new InvalidArgumentException(subject + "it has a table, or no node holds it");
+        // Only leaders report their keyspaces, so any that the cluster can have allocated is
+        // accepted.
+        int counter = Integer.reverse(keyspace);
+        if (owned.contains(keyspace)
+                || dropped.contains(keyspace)
+                || counter < 1
+                || counter > lastKeyspace()) {
+            throw new InvalidArgumentException(
+                    subject + "it has a table, was deleted, or was never allocated");
         }
         List<String> key = rules(keyspace).getKeyAttributesList();
         List<String> given =

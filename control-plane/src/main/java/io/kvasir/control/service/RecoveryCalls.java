@@ -2,6 +2,7 @@ package io.kvasir.control.service;
 
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.reconcile.LevelUpgrade;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.recovery.ClusterRecovery;
 import io.kvasir.control.recovery.QuorumRecovery;
@@ -145,6 +146,12 @@ final class RecoveryCalls {
             throw new RequestFailedException(
                     ErrorCode.UNAVAILABLE,
                     "the control plane's leader is new, and is waiting for the nodes' reports");
+        }
+        if (snapshot.state().isRecoverable() && !snapshot.state().level().has(Level.CHANGE_LOG)) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAVAILABLE,
+                    "the empty control plane is still starting: "
+                            + LevelUpgrade.of(snapshot).waitsFor());
         }
         snapshot.state().requireLevel(Level.CHANGE_LOG, "Recovery commands");
     }
