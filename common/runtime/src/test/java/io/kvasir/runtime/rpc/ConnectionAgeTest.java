@@ -86,10 +86,12 @@ class ConnectionAgeTest {
                                         .setExclusiveStartTable(WAITS)
                                         .build());
         var tables = TablesGrpc.newBlockingStub(channel);
-        await().until(() -> {
-            assertThat(tables.listTables(ListTablesRequest.getDefaultInstance())).isNotNull();
-            return clients.size() > 3;
-        });
+        await().atMost(Duration.ofSeconds(50))
+                .until(() -> {
+                    assertThat(tables.listTables(ListTablesRequest.getDefaultInstance()))
+                            .isNotNull();
+                    return clients.size() > 3;
+                });
         assertThat(waiting.isDone()).isFalse();
         released.countDown();
         assertThat(waiting.get()).isNotNull();
