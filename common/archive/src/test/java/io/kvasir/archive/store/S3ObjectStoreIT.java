@@ -88,7 +88,7 @@ class S3ObjectStoreIT {
                     });
             assertThatThrownBy(() -> store.get("key", 100))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("key");
+                    .hasMessageFindingMatch("5 bytes before the end|Premature EOF");
         }
     }
 
