@@ -71,6 +71,41 @@ class DisasterRecoveryIT {
         loseCluster();
     }
 
+    /// Two of three machines are replaced, each with its control plane and node, and the router has
+    /// no map.
+    @Test
+    @Tag("soak")
+    void recoversFromTheLossOfTwoMachinesWithAnOldMap() throws IOException {
+        start("first", LocalLayout.of(3, 3, 1));
+        Path oldMap = createTables();
+        String adoption = keyspace("Later") + "=Later,id:S";
+        cluster.server("node-3").kill();
+        write();
+        cluster.killAll();
+        for (ServerProcess server : cluster.servers()) {
+            if (!server.name().equals("node-1")) {
+                wipe(server);
+            }
+        }
+        cluster.startAll();
+        cluster.server("node-1").awaitReady(TIMEOUT);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(kvasir(1, "cluster recover --apply --map", oldMap))
+                                .contains("has no leader", "[node-2, node-3] have not reported"));
+        kvasir(0, "cluster recover --apply --force --map", oldMap, "--adopt", adoption);
+        replacePartitions();
+        awaitHealthy();
+        assertThat(kvasir(2, "cluster leader-zone west")).contains("zone-of-node-2");
+        kvasir(0, "cluster leader-zone zone-of-node-1");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(kvasir(0, "cluster leader-zone --json"))
+                                .contains("\"zone-of-node-1\":4"));
+        write();
+        requireAllWrites();
+    }
+
     @Test
     @Tag("soak")
     void givesUpKeysWithoutAReplicaOnlyWhenToldTo() throws IOException {
