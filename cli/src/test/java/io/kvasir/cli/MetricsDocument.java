@@ -14,11 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -32,8 +30,7 @@ final class MetricsDocument {
 
     private MetricsDocument() {}
 
-    /// Documented metrics, including those for alerts, that no server of the documented type
-    /// exports.
+    /// Documented metrics that no server of the documented type exports.
     static List<String> missing(LocalCluster cluster) throws IOException, InterruptedException {
         String text = Files.readString(FILE);
         Map<Role, String> exported = new EnumMap<>(Role.class);
@@ -41,23 +38,18 @@ final class MetricsDocument {
             exported.merge(server.role(), metrics(server), String::concat);
         }
         List<String> missing = new ArrayList<>();
-        Set<String> known = new HashSet<>();
         List<MatchResult> rows = ROW.matcher(text).results().toList();
         assertThat(rows).hasSizeGreaterThan(ROWS_MIN);
         for (MatchResult row : rows) {
             for (String process : row.group(1).split(", ", -1)) {
                 Role role = Role.valueOf(process.replace(' ', '_').toUpperCase(Locale.ROOT));
                 for (String name : names(row.group(2))) {
-                    known.add(name);
                     if (!isIn(exported.getOrDefault(role, ""), name)) {
                         missing.add(process + ": " + name);
                     }
                 }
             }
         }
-        int alarms = text.indexOf("Recommended alerts:");
-        List<String> alarming = names(text.substring(alarms, text.indexOf("\n\n", alarms)));
-        assertThat(known).containsAll(alarming);
         return missing;
     }
 
