@@ -25,7 +25,7 @@ public interface Network {
     /// Delays each of a server's outgoing packets by a random time.
     void delay(String server, int millisMin, int millisMax);
 
-    /// Delays a server's packets to some others for the rest of the run. It is not a fault.
+    /// Delays a server's packets from some others for the rest of the run. It is not a fault.
     void separate(String server, List<String> others, int millis);
 
     /// The address at which servers reach this process.

@@ -108,13 +108,14 @@ final class PacketFilters implements Network {
         }
     }
 
-    /// Uses the `mangle` table, which healing does not flush.
+    /// Uses the `mangle` table, which healing does not flush. Packets wait at the receiver, because
+    /// Linux lets a TCP socket queue only a few at the sender, which would limit the bandwidth.
     @Override
     public void separate(String server, List<String> others, int millis) {
         distances.add(
                 new PacketDelay(
                         namespaces.apply(server).orElseThrow(), DISTANCE_QUEUE, millis, millis));
-        String targets =
+        String sources =
                 others.stream()
                         .map(other -> Addresses.of(addresses, other))
                         .collect(Collectors.joining(","));
@@ -123,9 +124,9 @@ final class PacketFilters implements Network {
                 "-t",
                 "mangle",
                 "-A",
-                "POSTROUTING",
-                "-d",
-                targets,
+                "PREROUTING",
+                "-s",
+                sources,
                 "-j",
                 "NFQUEUE",
                 "--queue-num",
