@@ -22,7 +22,8 @@ public final class LoadOptions {
             description =
                     "Workloads, each with its own result: write, read-strong,"
                             + " read-eventual, ycsb-a to ycsb-f, query-newest-20, counter,"
-                            + " transact-4, update; with indexes: write-global-index,"
+                            + " transact-4, transfer (between 20 accounts), transfer-uncontended,"
+                            + " update; with indexes: write-global-index,"
                             + " write-two-global-indexes, write-local-index,"
                             + " update-keys-only-index, index-lag; with streams:"
                             + " write-stream-of-keys, write-stream-of-images, stream-lag (default:"

@@ -48,6 +48,7 @@ final class Report {
         json.writeNumberField("p999_ms", total.percentileMillis(P999));
         json.writeNumberField("max_ms", total.percentileMillis(HUNDRED));
         json.writeNumberField("errors", total.errors());
+        json.writeNumberField("cancelled_percent", rounded(total.cancelledPercent()));
         if (!result.lastError().isEmpty()) {
             json.writeStringField("last_error", result.lastError());
         }
@@ -97,7 +98,7 @@ final class Report {
         return String.format(
                 Locale.ROOT,
                 "%-15s %-15s %4d callers %8.0f op/s %8.0f op/server-CPU-s %7.1f us/op"
-                        + "  p50 %7.2f ms  p99 %7.2f ms  errors %d",
+                        + "  p50 %7.2f ms  p99 %7.2f ms  errors %d%s",
                 result.target(),
                 result.workload().word(),
                 result.concurrency(),
@@ -106,7 +107,10 @@ final class Report {
                 cpuMicros(total),
                 total.percentileMillis(P50),
                 total.percentileMillis(P99),
-                total.errors());
+                total.errors(),
+                result.workload().isTransfer() || total.cancelled() > 0
+                        ? String.format(Locale.ROOT, "  cancelled %.2f%%", total.cancelledPercent())
+                        : "");
     }
 
     private static String warmUp(WarmUp.Result warmUp) {

@@ -1,5 +1,6 @@
 package io.kvasir.bench.load;
 
+import io.kvasir.client.TransactionCanceledException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -15,6 +16,7 @@ public final class Recording {
 
     private final Recorder latencies = new Recorder(LATENCY_MICROS_MAX, SIGNIFICANT_DIGITS);
     private final LongAdder errors = new LongAdder();
+    private final LongAdder cancelled = new LongAdder();
     private final AtomicReference<String> lastError = new AtomicReference<>("");
 
     public void done(long nanos) {
@@ -23,6 +25,9 @@ public final class Recording {
 
     public void failed(Exception failure) {
         errors.increment();
+        if (failure instanceof TransactionCanceledException) {
+            cancelled.increment();
+        }
         lastError.set(failure.getClass().getSimpleName() + ": " + failure.getMessage());
     }
 
@@ -33,6 +38,10 @@ public final class Recording {
 
     long takeErrors() {
         return errors.sumThenReset();
+    }
+
+    long takeCancelled() {
+        return cancelled.sumThenReset();
     }
 
     /// The error of the last failed operation; empty if none failed.

@@ -7,8 +7,10 @@ import org.HdrHistogram.Histogram;
 /// The measurements of one time interval.
 ///
 /// @param latencies the latencies of successful operations, in microseconds
+/// @param cancelled the errors that are cancelled transactions
 /// @param serverCpu the CPU time consumed by the store's processes
-public record Window(Duration time, Histogram latencies, long errors, Duration serverCpu) {
+public record Window(
+        Duration time, Histogram latencies, long errors, long cancelled, Duration serverCpu) {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double MICROS_PER_MILLI = 1e3;
     private static final Duration STALL_MAX = Duration.ofSeconds(30);
@@ -24,6 +26,7 @@ public record Window(Duration time, Histogram latencies, long errors, Duration s
         Recording recording = load.recording();
         Duration cpuBefore = cpu.get();
         recording.takeErrors();
+        recording.takeCancelled();
         recording.takeLatencies();
         long start = System.nanoTime();
         Thread.sleep(time);
@@ -36,7 +39,12 @@ public record Window(Duration time, Histogram latencies, long errors, Duration s
             ended = sinceLast(load, time);
         }
         Duration measured = Duration.ofNanos(System.nanoTime() - start);
-        return new Window(measured, ended.latencies, ended.errors, cpu.get().minus(cpuBefore));
+        return new Window(
+                measured,
+                ended.latencies,
+                ended.errors,
+                ended.cancelled,
+                cpu.get().minus(cpuBefore));
     }
 
     /// Collects the calls that have ended since this load's previous window.
@@ -44,7 +52,12 @@ public record Window(Duration time, Histogram latencies, long errors, Duration s
     /// @param time the time elapsed since then
     public static Window sinceLast(Load load, Duration time) {
         Recording recording = load.recording();
-        return new Window(time, recording.takeLatencies(), recording.takeErrors(), Duration.ZERO);
+        return new Window(
+                time,
+                recording.takeLatencies(),
+                recording.takeErrors(),
+                recording.takeCancelled(),
+                Duration.ZERO);
     }
 
     /// Combines two windows.
@@ -52,7 +65,11 @@ public record Window(Duration time, Histogram latencies, long errors, Duration s
         Histogram sum = latencies.copy();
         sum.add(other.latencies);
         return new Window(
-                time.plus(other.time), sum, errors + other.errors, serverCpu.plus(other.serverCpu));
+                time.plus(other.time),
+                sum,
+                errors + other.errors,
+                cancelled + other.cancelled,
+                serverCpu.plus(other.serverCpu));
     }
 
     public long operations() {
@@ -66,6 +83,11 @@ public record Window(Duration time, Histogram latencies, long errors, Duration s
     /// Returns 0 if the servers' CPU time was too small to measure.
     public double operationsPerServerCpuSecond() {
         return serverCpu.isZero() ? 0 : operations() * NANOS_PER_SECOND / serverCpu.toNanos();
+    }
+
+    /// The share of all calls that were cancelled transactions.
+    public double cancelledPercent() {
+        return cancelled == 0 ? 0 : 100.0 * cancelled / (operations() + errors);
     }
 
     public double percentileMillis(double percentile) {

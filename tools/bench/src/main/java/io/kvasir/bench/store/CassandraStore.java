@@ -89,7 +89,8 @@ public final class CassandraStore implements Store {
             case Operation.Newest(long collection, int count) ->
                     execute(NEWEST, ONE, key(collection), integer(count));
             case Operation.Count(long counter) -> count(utf8("counter-" + counter));
-            case Operation.Featured featured -> throw new IllegalArgumentException("" + featured);
+            case Operation.Featured _, Operation.Transfer _ ->
+                    throw new IllegalArgumentException("" + operation);
             case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }
     }

@@ -93,7 +93,8 @@ public final class DynamoDbHttpStore implements Store {
                                             Keys.text(collection),
                                             count));
             case Operation.Count(long counter) -> count("counter-" + counter);
-            case Operation.Featured featured -> throw new IllegalArgumentException("" + featured);
+            case Operation.Featured _, Operation.Transfer _ ->
+                    throw new IllegalArgumentException("" + operation);
             case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }
     }

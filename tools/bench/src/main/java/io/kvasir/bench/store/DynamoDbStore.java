@@ -133,7 +133,8 @@ public final class DynamoDbStore implements Store {
                                     .scanIndexForward(false)
                                     .limit(count));
             case Operation.Count(long counter) -> count(counter);
-            case Operation.Featured featured -> throw new IllegalArgumentException("" + featured);
+            case Operation.Featured _, Operation.Transfer _ ->
+                    throw new IllegalArgumentException("" + operation);
             case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }
     }

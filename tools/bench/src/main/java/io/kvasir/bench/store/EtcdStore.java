@@ -98,7 +98,8 @@ public final class EtcdStore implements Store {
                             EtcdMessages.range(
                                     member(collection, 0), end(collection), count, true));
             case Operation.Count(long counter) -> count(EtcdMessages.utf8("counter-" + counter));
-            case Operation.Featured featured -> throw new IllegalArgumentException("" + featured);
+            case Operation.Featured _, Operation.Transfer _ ->
+                    throw new IllegalArgumentException("" + operation);
             case Operation.PutAll(List<Long> keys, Bytes value) ->
                     call(
                             leader,

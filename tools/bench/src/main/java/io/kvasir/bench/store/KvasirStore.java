@@ -35,6 +35,7 @@ public final class KvasirStore implements Store {
     private static final String VALUE = "v";
     private static final String COUNT = "n";
     private static final NumberValue ONE = new NumberValue(Decimal.of(1));
+    private static final NumberValue MINUS_ONE = new NumberValue(Decimal.of(-1));
     private static final Expression BELOW_BOUND =
             Expression.notExists(COUNT)
                     .or(
@@ -105,8 +106,16 @@ public final class KvasirStore implements Store {
                                     .add(COUNT, ONE)
                                     .onlyIf(BELOW_BOUND));
             case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
+            case Operation.Transfer(long from, long to) -> transfer(from, to);
             case Operation.Featured featured -> features.perform(featured);
         }
+    }
+
+    private void transfer(long from, long to) {
+        UpdateItem debit =
+                UpdateItem.in(ITEMS, key(from)).add(COUNT, MINUS_ONE).onlyIf(BELOW_BOUND);
+        UpdateItem credit = UpdateItem.in(ITEMS, key(to)).add(COUNT, ONE);
+        client.transactWrite(TransactWrite.of().update(debit).update(credit));
     }
 
     private void putAll(List<Long> keys, Bytes value) {

@@ -126,7 +126,8 @@ public final class MongoDbStore implements Store {
             case Operation.Newest(long collection, int count) ->
                     readAll(membersFrom(collection, 0).sort(Sorts.descending(ID)), count);
             case Operation.Count(long counter) -> count("counter-" + counter);
-            case Operation.Featured featured -> throw new IllegalArgumentException("" + featured);
+            case Operation.Featured _, Operation.Transfer _ ->
+                    throw new IllegalArgumentException("" + operation);
             case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }
     }

@@ -139,7 +139,8 @@ public final class PostgresStore implements Store {
                         statement.setString(1, "counter-" + counter);
                         statement.executeUpdate();
                     });
-            case Operation.Featured featured -> throw new IllegalArgumentException("" + featured);
+            case Operation.Featured _, Operation.Transfer _ ->
+                    throw new IllegalArgumentException("" + operation);
             case Operation.PutAll(List<Long> keys, Bytes value) ->
                     primary.run(session -> putAll(session, keys, value));
         }

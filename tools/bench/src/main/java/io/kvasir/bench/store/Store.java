@@ -5,9 +5,11 @@ import io.kvasir.bench.workload.Workload;
 
 /// A client of a benchmarked store.
 public interface Store extends AutoCloseable {
-    /// Implements `whyNot` for a store that has no [io.kvasir.bench.workload.Feature] tables.
+    /// Implements `whyNot` for a store without transfers and feature tables.
     static String withoutFeatures(Workload workload) {
-        return workload.needsFeatures() ? "requires Kvasir's native client" : "";
+        return workload.needsFeatures() || workload.isTransfer()
+                ? "requires Kvasir's native client"
+                : "";
     }
 
     /// Returns why the workload is unsupported, or an empty string if it is supported.

@@ -36,6 +36,10 @@ public sealed interface Operation {
     /// An atomic write of several items.
     record PutAll(List<Long> keys, Bytes value) implements Operation {}
 
+    /// A transaction that decrements one item's balance and increments another's. Its condition, a
+    /// bound on the first balance, always holds.
+    record Transfer(long from, long to) implements Operation {}
+
     /// An operation on a table that has a feature.
     sealed interface Featured extends Operation {
         Feature feature();

@@ -13,6 +13,7 @@ public final class Operations {
     private static final int RANGE_MAX = 100;
     private static final long NEW_PLACES_END = 100_000_000_000L;
     private static final int TRANSACTION_ITEMS = 4;
+    private static final int CONTENDED_ACCOUNTS = 20;
     private static final long HOT_COUNTER = 0;
     private static final double HALF = 0.5;
     private static final double MOSTLY = 0.95;
@@ -65,6 +66,8 @@ public final class Operations {
                     new Operation.Newest(random.nextLong(data.collections()), NEWEST);
             case COUNTER -> new Operation.Count(HOT_COUNTER);
             case TRANSACT_4 -> new Operation.PutAll(distinct(random), values.next(random));
+            case TRANSFER -> transfer(Math.min(CONTENDED_ACCOUNTS, data.items()), random);
+            case TRANSFER_UNCONTENDED -> transfer(data.items(), random);
             case WRITE_GLOBAL_INDEX,
                     WRITE_TWO_GLOBAL_INDEXES,
                     WRITE_LOCAL_INDEX,
@@ -119,6 +122,11 @@ public final class Operations {
                 random.nextLong(data.collections()),
                 newPlace.getAndIncrement(),
                 values.next(random));
+    }
+
+    private static Operation transfer(long accounts, RandomGenerator random) {
+        long from = random.nextLong(accounts);
+        return new Operation.Transfer(from, (from + random.nextLong(1, accounts)) % accounts);
     }
 
     private long uniform(RandomGenerator random) {

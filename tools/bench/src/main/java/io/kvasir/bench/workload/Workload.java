@@ -31,6 +31,10 @@ public enum Workload {
     COUNTER,
     /// Atomic writes of four items.
     TRANSACT_4,
+    /// Transfers between two of the first 20 items, whose hashes spread them over the partitions.
+    TRANSFER,
+    /// Transfers between any two items.
+    TRANSFER_UNCONTENDED,
     /// Like `WRITE`, on a table with a feature. The same holds for the next four.
     WRITE_GLOBAL_INDEX(Feature.GLOBAL_INDEX),
     WRITE_TWO_GLOBAL_INDEXES(Feature.TWO_GLOBAL_INDEXES),
@@ -64,6 +68,10 @@ public enum Workload {
     /// Whether the workload uses the feature tables, which include a plain one.
     public boolean needsFeatures() {
         return this == UPDATE || feature != Feature.NONE;
+    }
+
+    public boolean isTransfer() {
+        return this == TRANSFER || this == TRANSFER_UNCONTENDED;
     }
 
     /// The name used on the command line.

@@ -15,6 +15,7 @@ class WindowTest {
         assertThat(sum.operationsPerServerCpuSecond()).isEqualTo(200);
         assertThat(sum.errors()).isEqualTo(200);
         assertThat(sum.percentileMillis(50)).isEqualTo(1);
+        assertThat(sum.cancelledPercent()).isEqualTo(12.5);
     }
 
     @Test
@@ -92,6 +93,10 @@ class WindowTest {
         Histogram latencies = new Histogram(60_000_000, 3);
         latencies.recordValueWithCount(1000, operations);
         return new Window(
-                Duration.ofSeconds(seconds), latencies, errors, Duration.ofSeconds(cpuSeconds));
+                Duration.ofSeconds(seconds),
+                latencies,
+                errors,
+                errors / 2,
+                Duration.ofSeconds(cpuSeconds));
     }
 }

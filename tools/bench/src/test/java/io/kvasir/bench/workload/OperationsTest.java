@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class OperationsTest {
@@ -51,6 +52,20 @@ class OperationsTest {
             List<Long> keys = ((Operation.PutAll) operations.next(random)).keys();
             assertThat(keys).hasSize(4).doesNotHaveDuplicates();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRANSFER, 20", "TRANSFER_UNCONTENDED, 1000"})
+    void transfersBetweenDistinctAccounts(Workload workload, int accounts) {
+        Operations operations = operations(workload);
+        SplittableRandom random = new SplittableRandom(3);
+        Set<Long> used = new HashSet<>();
+        for (int i = 0; i < 10 * accounts; i++) {
+            var transfer = (Operation.Transfer) operations.next(random);
+            assertThat(transfer.from()).isNotEqualTo(transfer.to());
+            used.addAll(List.of(transfer.from(), transfer.to()));
+        }
+        assertThat(used).hasSize(accounts);
     }
 
     @Test
