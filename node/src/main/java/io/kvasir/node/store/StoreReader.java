@@ -22,7 +22,7 @@ public interface StoreReader {
 
     /// The storage tiers that a read may use.
     enum Tier {
-        /// Memory only: never blocks.
+        /// Memory only: never blocks, and skips a bounded number of deleted records per step.
         CACHE,
         /// The disk if necessary.
         DISK,
@@ -40,7 +40,8 @@ public interface StoreReader {
     enum ScanEnd {
         /// The scan reached the end of the range, or the visitor stopped it.
         COMPLETE,
-        /// Only with `Tier.CACHE`: the rest is on disk. A retry may visit the same records again.
+        /// Only with `Tier.CACHE`: the rest is on disk, or behind many deleted records. A retry may
+        /// visit the same records again.
         NOT_CACHED
     }
 

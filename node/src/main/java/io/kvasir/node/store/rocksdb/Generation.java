@@ -12,6 +12,7 @@ final class Generation {
     private final int number;
     private final ColumnFamilyHandle handle;
     private final AtomicLong users = new AtomicLong(OWNER);
+    private final GapCache gaps = new GapCache();
     private volatile boolean dropped;
 
     Generation(int number, ColumnFamilyHandle handle) {
@@ -21,6 +22,10 @@ final class Generation {
 
     int number() {
         return number;
+    }
+
+    GapCache gaps() {
+        return gaps;
     }
 
     /// Call this before the drop, so that later failures can be attributed to it.

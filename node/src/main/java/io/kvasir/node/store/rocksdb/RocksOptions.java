@@ -12,12 +12,14 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
 import org.rocksdb.Priority;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksObject;
 import org.rocksdb.SstFileManager;
 import org.rocksdb.Statistics;
 import org.rocksdb.StatsLevel;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBufferManager;
 
 /// The configuration of the node's RocksDB, with the native objects that all column families share.
@@ -58,6 +60,10 @@ final class RocksOptions implements AutoCloseable {
 
     /// If pending deletions exceed this share of the store, files are deleted immediately.
     private static final double WAITING_TO_BE_DELETED_MAX = 0.5;
+
+    /// A new file is compacted if it has this many tombstones among twice as many consecutive
+    /// entries. Fewer do not justify rewriting the files below it.
+    static final int TOMBSTONES_FOR_COMPACTION = 32_768;
 
     private static final int INFO_LOGS_KEPT = 3;
     private static final long INFO_LOG_BYTES_MAX = 8L << 20;
@@ -108,7 +114,7 @@ final class RocksOptions implements AutoCloseable {
                         .setKeepLogFileNum(INFO_LOGS_KEPT)
                         .setMaxLogFileSize(INFO_LOG_BYTES_MAX);
         columnFamily =
-                new ColumnFamilyOptions()
+                compactingOnDeletion()
                         .setTableFormatConfig(tables(bloom))
                         .setCompressionType(CompressionType.LZ4_COMPRESSION)
                         // 25% less disk space than LZ4, for a third more compaction CPU.
@@ -129,6 +135,17 @@ final class RocksOptions implements AutoCloseable {
                         bloom,
                         statistics,
                         cache);
+    }
+
+    /// RocksJava has the collector's setter only on `Options`.
+    private static ColumnFamilyOptions compactingOnDeletion() {
+        try (Options options = new Options();
+                TablePropertiesCollectorFactory collector =
+                        TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                                2L * TOMBSTONES_FOR_COMPACTION, TOMBSTONES_FOR_COMPACTION, 0)) {
+            options.setTablePropertiesCollectorFactory(List.of(collector));
+            return new ColumnFamilyOptions(options);
+        }
     }
 
     private static SstFileManager deletingSlowly() {

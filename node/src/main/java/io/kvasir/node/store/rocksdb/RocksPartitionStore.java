@@ -24,19 +24,15 @@ import org.rocksdb.Holder;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
-import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /// The `PartitionStore` on one RocksDB column family.
 final class RocksPartitionStore implements PartitionStore {
-    private static final long BULK_READAHEAD_BYTES = 2L << 20;
     private static final int BATCH_OVERHEAD_BYTES = 32;
 
     private final PartitionId partition;
@@ -133,7 +129,7 @@ final class RocksPartitionStore implements PartitionStore {
     }
 
     private Lookup notCached(RocksDBException e) {
-        if (isNotCached(e)) {
+        if (AccessOptions.isIncomplete(e)) {
             return Lookup.NotCached.INSTANCE;
         }
         throw failure("read", e);
@@ -142,48 +138,22 @@ final class RocksPartitionStore implements PartitionStore {
     @Override
     public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
         Generation generation = acquire();
-        try (ReadOptions options = scanOptions(tier)) {
-            return scan(generation, range, direction, options, visitor);
+        try {
+            return new RangeScan(database, generation, range, direction, tier, visitor).run(null);
+        } catch (RocksDBException e) {
+            throw failure("scan", e);
         } finally {
             generation.release();
-        }
-    }
-
-    private ScanEnd scan(
-            Generation generation,
-            KeyRange range,
-            Direction direction,
-            ReadOptions options,
-            Visitor visitor) {
-        Bytes end = range.end();
-        try (Slice lower = new Slice(range.start().array());
-                Slice upper = new Slice(end == null ? new byte[] {(byte) 0xFF} : end.array())) {
-            options.setIterateLowerBound(lower);
-            if (end != null) {
-                options.setIterateUpperBound(upper);
-            }
-            try (RocksIterator iterator = database.newIterator(generation.handle(), options)) {
-                visit(iterator, direction, visitor);
-                iterator.status();
-                return ScanEnd.COMPLETE;
-            }
-        } catch (RocksDBException e) {
-            if (isNotCached(e)) {
-                return ScanEnd.NOT_CACHED;
-            }
-            throw failure("scan", e);
         }
     }
 
     @Override
     public <T> T atOneMoment(Function<StoreReader, T> read) {
         Generation generation = acquire();
-        Snapshot snapshot = database.getSnapshot();
-        try (SnapshotReader reader = new SnapshotReader(generation, snapshot)) {
+        try (GapCache.View view = generation.gaps().open(database, KeyRange.ALL);
+                SnapshotReader reader = new SnapshotReader(generation, view)) {
             return read.apply(reader);
         } finally {
-            database.releaseSnapshot(snapshot);
-            snapshot.close();
             generation.release();
         }
     }
@@ -191,15 +161,15 @@ final class RocksPartitionStore implements PartitionStore {
     /// A reader of one RocksDB snapshot.
     private final class SnapshotReader implements StoreReader, AutoCloseable {
         private final Generation generation;
-        private final Snapshot snapshot;
+        private final GapCache.View view;
         private final ReadOptions cacheOnly;
         private final ReadOptions anyTier;
 
-        SnapshotReader(Generation generation, Snapshot snapshot) {
+        SnapshotReader(Generation generation, GapCache.View view) {
             this.generation = generation;
-            this.snapshot = snapshot;
-            cacheOnly = scanOptions(Tier.CACHE).setSnapshot(snapshot);
-            anyTier = scanOptions(Tier.DISK).setSnapshot(snapshot);
+            this.view = view;
+            cacheOnly = AccessOptions.newReadOptions(Tier.CACHE).setSnapshot(view.snapshot);
+            anyTier = AccessOptions.newReadOptions(Tier.DISK).setSnapshot(view.snapshot);
         }
 
         @Override
@@ -211,9 +181,11 @@ final class RocksPartitionStore implements PartitionStore {
 
         @Override
         public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
-            try (ReadOptions options = scanOptions(tier).setSnapshot(snapshot)) {
-                return RocksPartitionStore.this.scan(
-                        generation, range, direction, options, visitor);
+            try {
+                return new RangeScan(database, generation, range, direction, tier, visitor)
+                        .run(view);
+            } catch (RocksDBException e) {
+                throw failure("scan", e);
             }
         }
 
@@ -222,33 +194,6 @@ final class RocksPartitionStore implements PartitionStore {
             cacheOnly.close();
             anyTier.close();
         }
-    }
-
-    private static void visit(RocksIterator iterator, Direction direction, Visitor visitor) {
-        boolean forward = direction == Direction.FORWARD;
-        if (forward) {
-            iterator.seekToFirst();
-        } else {
-            iterator.seekToLast();
-        }
-        while (iterator.isValid()
-                && visitor.visit(Bytes.ofOwned(iterator.key()), Bytes.ofOwned(iterator.value()))) {
-            if (forward) {
-                iterator.next();
-            } else {
-                iterator.prev();
-            }
-        }
-    }
-
-    private static ReadOptions scanOptions(Tier tier) {
-        return switch (tier) {
-            case CACHE -> new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
-            case DISK -> new ReadOptions();
-            case ONCE -> new ReadOptions().setFillCache(false);
-            case BULK ->
-                    new ReadOptions().setFillCache(false).setReadaheadSize(BULK_READAHEAD_BYTES);
-        };
     }
 
     @Override
@@ -265,10 +210,12 @@ final class RocksPartitionStore implements PartitionStore {
                             batch.deleteRange(generation.handle(), start.array(), end.array());
                 }
             }
+            generation.gaps().beginWrite(mutations);
             database.write(access.withoutLog(), batch);
         } catch (RocksDBException e) {
             throw failure("write", e);
         } finally {
+            generation.gaps().endWrite();
             generation.release();
         }
     }
@@ -359,6 +306,8 @@ final class RocksPartitionStore implements PartitionStore {
                             range.start().array(),
                             end == null ? new byte[] {(byte) 0xFF} : end.array()),
                     /* includeEnd= */ false);
+            // Dropping a file of tombstones uncovers the records below it.
+            generation.gaps().invalidate(range);
         } catch (RocksDBException e) {
             throw failure("reclaim space of", e);
         } finally {
@@ -431,9 +380,5 @@ final class RocksPartitionStore implements PartitionStore {
         }
         damage.note(cause);
         return new CorruptionException(message, cause);
-    }
-
-    private static boolean isNotCached(RocksDBException e) {
-        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
     }
 }

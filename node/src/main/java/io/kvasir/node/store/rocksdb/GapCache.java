@@ -1,0 +1,114 @@
+package io.kvasir.node.store.rocksdb;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.node.store.Mutation;
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.RocksDB;
+import org.rocksdb.Snapshot;
+
+/// A cache of the ranges of one column family in which scans found only tombstones, such as the
+/// head of a queue. Later scans jump over them. Compaction alone cannot keep up with a consumer,
+/// whose latest tombstones are always in the memtable.
+///
+/// Invariant: no cached gap contains a record, now or after the write in flight. So a put leaves
+/// the gaps before it reaches RocksDB, and a new gap excludes all puts that its scan may have
+/// missed.
+final class GapCache {
+    /// A view that misses more puts adds no gaps.
+    static final int MISSED_PUTS_MAX = 4096;
+
+    private final List<View> watching = new ArrayList<>();
+    private volatile Gaps gaps = Gaps.NONE;
+    private volatile List<Mutation> inFlight = List.of();
+
+    /// Must precede each write to the column family. Writes must not overlap.
+    synchronized void beginWrite(List<Mutation> mutations) {
+        inFlight = mutations;
+        Gaps next = gaps;
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.Put put) {
+                next = next.without(put.key());
+            }
+        }
+        gaps = next;
+        if (!watching.isEmpty()) {
+            watching.removeIf(view -> !view.miss(mutations));
+        }
+    }
+
+    void endWrite() {
+        inFlight = List.of();
+    }
+
+    /// Forgets a range in which records may have appeared without a write.
+    synchronized void invalidate(KeyRange range) {
+        gaps = gaps.without(range);
+        watching.removeIf(view -> view.range.overlaps(range));
+    }
+
+    boolean overlaps(KeyRange range) {
+        return gaps.first(range, false) != null;
+    }
+
+    /// Takes a snapshot for scans within a range.
+    synchronized View open(RocksDB database, KeyRange range) {
+        // Read first, because the write may end right after the snapshot is taken.
+        List<Mutation> unfinished = inFlight;
+        View view = new View(database, range);
+        if (view.miss(unfinished)) {
+            watching.add(view);
+        }
+        return view;
+    }
+
+    /// A RocksDB snapshot with the gaps that are valid in it.
+    final class View implements AutoCloseable {
+        final Snapshot snapshot;
+        final Gaps known = gaps;
+        private final RocksDB database;
+        private final KeyRange range;
+        private final List<Bytes> missedPuts = new ArrayList<>();
+
+        private View(RocksDB database, KeyRange range) {
+            this.database = database;
+            this.range = range;
+            snapshot = database.getSnapshot();
+        }
+
+        /// @return false if the view has missed too many puts
+        private boolean miss(List<Mutation> mutations) {
+            for (Mutation mutation : mutations) {
+                if (mutation instanceof Mutation.Put put && range.contains(put.key())) {
+                    missedPuts.add(put.key());
+                }
+            }
+            return missedPuts.size() <= MISSED_PUTS_MAX;
+        }
+
+        /// Caches a range that has no records in the snapshot.
+        void add(KeyRange empty) {
+            synchronized (GapCache.this) {
+                if (watching.contains(this)) {
+                    Gaps next = gaps.with(empty);
+                    for (Bytes key : missedPuts) {
+                        if (empty.contains(key)) {
+                            next = next.without(key);
+                        }
+                    }
+                    gaps = next;
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (GapCache.this) {
+                watching.remove(this);
+            }
+            database.releaseSnapshot(snapshot);
+            snapshot.close();
+        }
+    }
+}
