@@ -217,8 +217,8 @@ class RangeScanTest {
         int from = random.nextInt(2 * RUN);
         int to = from + 1 + random.nextInt(2 * RUN);
         int limit = 1 + random.nextInt(30);
-        Direction direction = Direction.values()[random.nextInt(2)];
-        Tier tier = Tier.values()[random.nextInt(Tier.values().length)];
+        Direction direction = random.nextBoolean() ? Direction.FORWARD : Direction.BACKWARD;
+        Tier tier = List.of(Tier.values()).get(random.nextInt(Tier.values().length));
         NavigableSet<Integer> within = model.subSet(from, true, to, false);
         var ordered = direction == Direction.FORWARD ? within : within.reversed();
         List<Integer> found = scan(reader, range(from, to), direction, tier, limit);
