@@ -85,6 +85,9 @@ final class GrowingData {
     void growTo(double total) {
         bytes = total;
         settle();
+        // For an hour, a partition may not return to a node that it has left.
+        nowNanos += Duration.ofDays(1).toNanos();
+        settle();
     }
 
     int partitions() {

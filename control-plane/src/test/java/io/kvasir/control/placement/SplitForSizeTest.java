@@ -46,6 +46,13 @@ class SplitForSizeTest {
     }
 
     @Test
+    void smallClusterBalancesDisks() {
+        GrowingData data = new GrowingData(4, NOT_SET);
+        data.growTo(TB);
+        assertThat(data.fullest()).isLessThan(1.05);
+    }
+
+    @Test
     void aLostNodeIsRebuiltByManyOthers() {
         GrowingData data = new GrowingData(20, NOT_SET);
         data.growTo(100 * TB);
