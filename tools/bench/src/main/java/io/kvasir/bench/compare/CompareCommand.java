@@ -13,6 +13,8 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,12 +56,20 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Option(
             names = "--partitions",
+            split = ",",
             paramLabel = "N",
             defaultValue = "1",
             description =
                     "Number of partitions to split Kvasir's items into before measuring"
-                            + " (default: 1).")
-    private int partitions;
+                            + " (default: 1). An ascending list splits the same cluster further"
+                            + " for each value; other stores are measured once.")
+    private List<Integer> partitions = List.of();
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "NAME",
+            description = "The target whose operations per CPU-second count as 1 (default: etcd).")
+    private @Nullable String baseline;
 
     @Option(
             names = "--at-once",
@@ -73,6 +83,8 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Mixin private OutputOptions showing = new OutputOptions();
 
+    @Mixin private ClusterOptions cluster = new ClusterOptions();
+
     @Mixin private WorkFolder folder = new WorkFolder();
 
     public CompareCommand(Screen screen) {
@@ -82,9 +94,16 @@ public final class CompareCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Plan plan = load.plan();
-        if (partitions < 1) {
+        if (partitions.isEmpty() || partitions.getFirst() < 1) {
             throw new InvalidArgumentException(
-                    "partitions is " + partitions + "; there must be at least 1");
+                    "partitions is "
+                            + (partitions.isEmpty() ? "empty" : partitions.getFirst())
+                            + "; there must be at least 1");
+        }
+        GrowthCommand.requireGrowth("partitions", 0, partitions);
+        if (baseline != null && !targets.contains(baseline)) {
+            throw new InvalidArgumentException(
+                    "baseline is '" + baseline + "'; it must be one of the targets " + targets);
         }
         Path place = folder.path("kvasir-bench");
         List<Target> chosen = chosen(place);
@@ -95,6 +114,7 @@ public final class CompareCommand implements Callable<Integer> {
                         showing.show(
                                 screen,
                                 load.json(),
+                                baseline == null ? ResultTable.DEFAULT_BASELINE : baseline,
                                 new Comparison(
                                                 plan,
                                                 chosen,
@@ -121,8 +141,9 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private List<Variant> variants() {
-        return variants.entrySet().stream()
-                .map(variant -> Variant.of(variant.getKey(), variant.getValue()))
-                .toList();
+        Stream<Variant> named =
+                variants.entrySet().stream()
+                        .map(variant -> Variant.of(variant.getKey(), variant.getValue()));
+        return Stream.concat(Stream.of(Variant.PLAIN), named).map(cluster::applyTo).toList();
     }
 }

@@ -1,6 +1,8 @@
 package io.kvasir.bench.compare;
 
+import io.kvasir.bench.compare.Result.FirstMinute;
 import io.kvasir.bench.load.WarmUp;
+import io.kvasir.bench.process.ServerCpu;
 import io.kvasir.bench.process.Signal;
 import io.kvasir.bench.servers.Readiness;
 import io.kvasir.bench.servers.Target;
@@ -13,6 +15,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -45,9 +48,12 @@ final class Comparison {
     /// Long enough for a measurement, and short enough for the machine's speed to stay constant.
     private static final Duration TURN = Duration.ofSeconds(2);
 
+    /// Loading more items than these would warm the servers up.
+    private static final long COLD_ITEMS_MAX = 10_000;
+
     private final Plan plan;
     private final List<Target> targets;
-    private final int partitions;
+    private final List<Integer> partitions;
     private final Schedule schedule;
     private final Duration turn;
     private final MeasurementRunner measuring;
@@ -55,6 +61,13 @@ final class Comparison {
     private final Consumer<String> progress;
     private final SequencedMap<String, Result> results = new LinkedHashMap<>();
     private final Set<String> skipped = ConcurrentHashMap.newKeySet();
+    private final List<Target> partitioned = new ArrayList<>();
+
+    /// The targets that have been under load.
+    private final Set<Target> used = ConcurrentHashMap.newKeySet();
+
+    /// By target name, until that target's first result takes it.
+    private final Map<String, FirstMinute> firstMinutes = new ConcurrentHashMap<>();
 
     /// The order in which targets with separate servers are loaded.
     enum Schedule {
@@ -65,12 +78,13 @@ final class Comparison {
         AT_ONCE
     }
 
-    /// @param partitions the number of partitions, for targets that partition their data
+    /// @param partitions ascending partition counts; targets that cannot be split are measured only
+    ///   with the first
     /// @param progress receives human-readable progress messages
     Comparison(
             Plan plan,
             List<Target> targets,
-            int partitions,
+            List<Integer> partitions,
             Schedule schedule,
             SplittableGenerator random,
             Consumer<String> progress) {
@@ -81,7 +95,7 @@ final class Comparison {
     Comparison(
             Plan plan,
             List<Target> targets,
-            int partitions,
+            List<Integer> partitions,
             Schedule schedule,
             Duration turn,
             SplittableGenerator random,
@@ -100,14 +114,10 @@ final class Comparison {
     List<Result> run() throws Exception {
         try {
             startAll();
-            for (int round = 0; round < plan.rounds(); round++) {
-                for (Workload workload : plan.workloads()) {
-                    for (int concurrency : plan.concurrencies()) {
-                        for (List<Turn> cycle : cycles()) {
-                            measure(cycle, workload, concurrency);
-                        }
-                    }
-                }
+            measureRounds(targets, partitions.getFirst());
+            for (int count : partitions.subList(1, partitions.size())) {
+                splitFurther(count);
+                measureRounds(partitioned, count);
             }
         } finally {
             stopAll();
@@ -115,8 +125,19 @@ final class Comparison {
         return List.copyOf(results.sequencedValues());
     }
 
+    private void measureRounds(List<Target> measured, int count) throws Exception {
+        for (int round = 0; round < plan.rounds(); round++) {
+            for (Workload workload : plan.workloads()) {
+                for (int concurrency : plan.concurrencies()) {
+                    for (List<Turn> cycle : cycles(measured)) {
+                        measure(cycle, workload, concurrency).forEach(each -> keep(each, count));
+                    }
+                }
+            }
+        }
+    }
+
     private void startAll() throws Exception {
-        List<Target> loaded = new ArrayList<>();
         for (Target target : targets) {
             long start = System.nanoTime();
             target.start();
@@ -128,18 +149,39 @@ final class Comparison {
                             "%s was ready in %.1f s",
                             target.name(),
                             (System.nanoTime() - start) / 1e9));
-            if (loaded.stream().noneMatch(target::sharesDataWith)) {
+            if (isFirstWithItsData(target)) {
                 try (Store store = target.connect()) {
                     store.prepare();
                     new DatasetLoader(plan.data(), store).run(plan.workloads(), 0);
                 }
-                if (partitions > 1 && target.split(partitions)) {
-                    progress.accept(target.name() + " has " + partitions + " partitions");
-                }
             }
-            loaded.add(target);
+            if (split(target, partitions.getFirst())) {
+                partitioned.add(target);
+            }
             Signal.STOP.send(target.started());
         }
+    }
+
+    private boolean isFirstWithItsData(Target target) {
+        return targets.stream().limit(targets.indexOf(target)).noneMatch(target::sharesDataWith);
+    }
+
+    private boolean split(Target target, int count) throws InterruptedException {
+        boolean isSplit = target.split(count);
+        if (isSplit && count > 1 && isFirstWithItsData(target)) {
+            progress.accept(target.name() + " has " + count + " partitions");
+        }
+        return isSplit;
+    }
+
+    private void splitFurther(int count) throws Exception {
+        for (Target target : partitioned) {
+            letRun(target.started());
+            Readiness.await(target, ANSWER_TIMEOUT, target::checkRunning);
+            split(target, count);
+        }
+        measuring.forgetWarmUps();
+        atFullLoad.forgetWarmUps();
     }
 
     private void stopAll() {
@@ -158,7 +200,7 @@ final class Comparison {
     }
 
     /// Groups the targets by the servers that they share, in order.
-    private Collection<List<Target>> clusters() {
+    private static Collection<List<Target>> clusters(List<Target> targets) {
         SequencedMap<Target, List<Target>> clusters = new LinkedHashMap<>();
         for (Target target : targets) {
             Target first =
@@ -175,10 +217,10 @@ final class Comparison {
     private record Turn(List<Target> targets) {}
 
     /// Groups the turns into cycles, each of which repeats its turns in quick succession.
-    private List<List<Turn>> cycles() {
+    private List<List<Turn>> cycles(List<Target> measured) {
         return switch (schedule) {
-            case IN_TURNS -> clusters().stream().map(Comparison::oneByOne).toList();
-            case AT_ONCE -> List.of(sideBySide(clusters()));
+            case IN_TURNS -> clusters(measured).stream().map(Comparison::oneByOne).toList();
+            case AT_ONCE -> List.of(sideBySide(clusters(measured)));
         };
     }
 
@@ -196,16 +238,19 @@ final class Comparison {
         return byPlace.values().stream().map(Turn::new).toList();
     }
 
-    private void measure(List<Turn> cycle, Workload workload, int concurrency) throws Exception {
+    private List<Result> measure(List<Turn> cycle, Workload workload, int concurrency)
+            throws Exception {
         takeTurns(cycle, workload, (target, store) -> warmUp(target, store, workload, concurrency));
         Duration round = plan.measuredEachRound();
         long turns = cycle.size() == 1 ? 1 : Math.max(1, round.dividedBy(turn));
         Work<Result> window =
                 (target, store) ->
                         measuring.of(target, store, workload, concurrency, round.dividedBy(turns));
+        List<Result> done = new ArrayList<>();
         for (int i = 0; i < turns; i++) {
-            takeTurns(cycle, workload, window).forEach(this::keep);
+            done.addAll(takeTurns(cycle, workload, window));
         }
+        return done;
     }
 
     /// An action performed on a target during its turn.
@@ -218,7 +263,7 @@ final class Comparison {
             throws Exception {
         List<T> done = new ArrayList<>();
         for (Turn each : cycle) {
-            letRun(each);
+            letRun(each.targets().stream().flatMap(target -> target.pids().stream()).toList());
             List<Callable<Optional<T>>> tasks = new ArrayList<>();
             for (Target target : each.targets()) {
                 Readiness.await(target, ANSWER_TIMEOUT, target::checkRunning);
@@ -250,10 +295,8 @@ final class Comparison {
         }
     }
 
-    /// Switches to the next turn. Servers that the previous turn also used keep running.
-    private void letRun(Turn next) {
-        List<Long> needed =
-                next.targets().stream().flatMap(target -> target.pids().stream()).toList();
+    /// Pauses all servers but these, which keep running if they already were.
+    private void letRun(List<Long> needed) {
         Signal.STOP.send(
                 targets.stream()
                         .flatMap(target -> target.started().stream())
@@ -267,13 +310,39 @@ final class Comparison {
             throws Exception {
         if (plan.rate() > 0) {
             // At a fixed rate, JIT compilation would take many minutes.
-            atFullLoad.warmUp(target, store, workload, concurrency);
+            atFullLoad.warmUp(target, store, workload, concurrency, false);
+            return measuring.warmUp(target, store, workload, concurrency, false);
         }
-        return measuring.warmUp(target, store, workload, concurrency);
+        List<Long> pids = target.pids();
+        boolean isFirstLoad =
+                used.stream().allMatch(other -> Collections.disjoint(other.pids(), pids))
+                        && used.add(target);
+        boolean mayCompile = pids.isEmpty() || ServerCpu.ofCompilers(pids).isPositive();
+        WarmUp.Result warmUp =
+                measuring.warmUp(target, store, workload, concurrency, isFirstLoad && mayCompile);
+        if (isFirstLoad && warmUp.firstMinute().isPresent()) {
+            FirstMinute minute = new FirstMinute(warmUp.firstMinute().get(), startsCold(target));
+            firstMinutes.put(target.name(), minute);
+            progress.accept(Report.line(target.name(), workload, minute));
+        }
+        return warmUp;
     }
 
-    private void keep(Result result) {
-        String key = result.workload().word() + ' ' + result.concurrency() + ' ' + result.target();
-        results.merge(key, result, Result::plus);
+    private boolean startsCold(Target target) {
+        return !target.started().isEmpty()
+                && plan.data().items() <= COLD_ITEMS_MAX
+                && plan.workloads().stream()
+                        .noneMatch(each -> each.needsFeatures() || each.needsCollections());
+    }
+
+    private void keep(Result result, int count) {
+        String target = result.target();
+        boolean isPartitioned = partitioned.stream().map(Target::name).anyMatch(target::equals);
+        results.merge(
+                "%s %d %s %d".formatted(result.workload(), result.concurrency(), target, count),
+                result.with(
+                        isPartitioned ? count : 0,
+                        Optional.ofNullable(firstMinutes.remove(target))),
+                Result::plus);
     }
 }

@@ -76,7 +76,8 @@ final class Growth {
         for (Workload workload : plan.workloads()) {
             try (Store store = target.connect()) {
                 WarmUp.Result result =
-                        measuring.warmUp(target, store, workload, plan.concurrencies().getFirst());
+                        measuring.warmUp(
+                                target, store, workload, plan.concurrencies().getFirst(), false);
                 progress.accept(
                         String.format(
                                 Locale.ROOT,

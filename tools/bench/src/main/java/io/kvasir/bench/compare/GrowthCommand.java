@@ -64,6 +64,8 @@ public final class GrowthCommand implements Callable<Integer> {
 
     @Mixin private LoadOptions load = new LoadOptions();
 
+    @Mixin private ClusterOptions cluster = new ClusterOptions();
+
     @Mixin private WorkFolder folder = new WorkFolder();
 
     public GrowthCommand(Screen screen) {
@@ -74,7 +76,7 @@ public final class GrowthCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Plan plan = load.plan();
         requireGrowth("then-items", plan.data().items(), thenItems);
-        requireGrowth("then-partitions", 1, thenPartitions.stream().map(Long::valueOf).toList());
+        requireGrowth("then-partitions", 1, thenPartitions);
         Path place = folder.path("kvasir-growth");
         Site site =
                 new Site(
@@ -83,7 +85,8 @@ public final class GrowthCommand implements Callable<Integer> {
                         load.tokens(),
                         load.valueBytes());
         KvasirServers servers =
-                new KvasirServers(place.resolve("kvasir"), site.ports(), Variant.PLAIN);
+                new KvasirServers(
+                        place.resolve("kvasir"), site.ports(), cluster.applyTo(Variant.PLAIN));
         Target chosen = chosen(new Targets(site, servers));
         Growth growth =
                 new Growth(plan, chosen, servers, atRest, load.random(), screen.err()::println);
@@ -106,9 +109,10 @@ public final class GrowthCommand implements Callable<Integer> {
         }
     }
 
-    private static void requireGrowth(String option, long first, List<Long> then) {
+    static void requireGrowth(String option, long first, List<? extends Number> then) {
         long before = first;
-        for (long next : then) {
+        for (Number step : then) {
+            long next = step.longValue();
             if (next <= before) {
                 throw new InvalidArgumentException(
                         option

@@ -92,9 +92,9 @@ public final class LoadOptions {
             paramLabel = "N",
             description =
                     "Maximum warm-up before the first round, in seconds (default: 240)."
-                            + " It ends early when 30 s are no faster than the previous 30 s and"
-                            + " the servers' JIT compilers are idle. Later rounds warm up for a"
-                            + " few seconds.")
+                            + " It ends early when the servers no longer get faster and their JIT"
+                            + " compilers are idle. With 60 or more, the first minute is reported"
+                            + " too. Later rounds warm up for a few seconds.")
     private int warmUp;
 
     @Option(names = "--strong", description = "YCSB reads are linearizable, not eventual.")

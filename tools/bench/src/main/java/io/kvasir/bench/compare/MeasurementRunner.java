@@ -3,6 +3,7 @@ package io.kvasir.bench.compare;
 import io.kvasir.bench.load.Call;
 import io.kvasir.bench.load.ClosedLoop;
 import io.kvasir.bench.load.Load;
+import io.kvasir.bench.load.Meter;
 import io.kvasir.bench.load.OpenLoop;
 import io.kvasir.bench.load.WarmUp;
 import io.kvasir.bench.load.Window;
@@ -47,10 +48,12 @@ final class MeasurementRunner {
             throws Exception {
         List<Long> pids = target.pids();
         WarmUp.Result done = warmUps.get(new Kind(target.name(), workload, concurrency));
-        WarmUp.Result warmUp = done == null ? warmUp(target, store, workload, concurrency) : done;
+        WarmUp.Result warmUp =
+                done == null ? warmUp(target, store, workload, concurrency, false) : done;
         try (Load load = start(store, workload, concurrency)) {
-            measure(load, atMostWarmUp(CONNECTING), pids);
-            Window window = measure(load, time, pids);
+            Meter meter = meter(load, pids);
+            meter.next(atMostWarmUp(CONNECTING));
+            Window window = meter.next(time);
             Result result =
                     Result.of(
                             target.name(),
@@ -65,22 +68,31 @@ final class MeasurementRunner {
     }
 
     /// Runs only the warm-up, or a few seconds of it if it has been done before.
-    WarmUp.Result warmUp(Target target, Store store, Workload workload, int concurrency)
+    ///
+    /// @param wholeMinute whether to complete the first minute even if steady earlier
+    WarmUp.Result warmUp(
+            Target target, Store store, Workload workload, int concurrency, boolean wholeMinute)
             throws Exception {
         Kind kind = new Kind(target.name(), workload, concurrency);
         WarmUp.Result done = warmUps.get(kind);
         List<Long> pids = target.pids();
         try (Load load = start(store, workload, concurrency)) {
+            Meter meter = meter(load, pids);
             if (done != null) {
-                measure(load, atMostWarmUp(RESUMING), pids);
+                meter.next(atMostWarmUp(RESUMING));
                 return done;
             }
             WarmUp.Result result =
-                    new WarmUp(plan.warmUpWindowsMax(), () -> ServerCpu.ofCompilers(pids))
-                            .run(() -> measure(load, WARM_UP_WINDOW, pids));
+                    new WarmUp(plan.warmUpWindowsMax())
+                            .run(() -> meter.next(WARM_UP_WINDOW), wholeMinute);
             warmUps.put(kind, result);
             return result;
         }
+    }
+
+    /// Makes every workload warm up again, because the store has changed.
+    void forgetWarmUps() {
+        warmUps.clear();
     }
 
     /// Caps a duration at the configured warm-up, so that a short warm-up shortens it too.
@@ -98,8 +110,7 @@ final class MeasurementRunner {
                 : OpenLoop.start(call, plan.rate(), concurrency, random.split());
     }
 
-    private static Window measure(Load load, Duration time, List<Long> pids)
-            throws InterruptedException {
-        return Window.measure(load, time, () -> ServerCpu.consumed(pids));
+    private static Meter meter(Load load, List<Long> pids) {
+        return new Meter(load, () -> ServerCpu.consumed(pids), () -> ServerCpu.ofCompilers(pids));
     }
 }

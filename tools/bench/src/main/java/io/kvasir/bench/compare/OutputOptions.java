@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The output options for results that differ only in target, workload and concurrency.
+/// The output options of `bench compare` and `bench run`.
 public final class OutputOptions {
     @Option(
             names = "--picture",
@@ -17,11 +17,15 @@ public final class OutputOptions {
             description = "Write an SVG: throughput against latency, and CPU per operation.")
     private @Nullable Path picture;
 
-    void show(Screen screen, boolean json, List<Result> results) throws IOException {
+    void show(Screen screen, boolean json, String baseline, List<Result> results)
+            throws IOException {
+        ResultTable table = new ResultTable(results, baseline);
         if (json) {
-            screen.out().println(JsonItems.written(out -> Report.write(out, results)));
+            screen.out().println(JsonItems.written(out -> Report.write(out, table)));
         } else {
             results.forEach(result -> screen.out().println(Report.line(result)));
+            screen.out().println();
+            table.lines().forEach(screen.out()::println);
         }
         if (picture != null) {
             Files.writeString(picture, Picture.of(results));

@@ -1,11 +1,14 @@
 package io.kvasir.bench.compare;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvasir.bench.compare.Result.FirstMinute;
 import io.kvasir.bench.load.WarmUp;
 import io.kvasir.bench.load.Window;
+import io.kvasir.bench.workload.Workload;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// A formatter of results: JSON for programs and text lines for people.
 final class Report {
@@ -19,27 +22,56 @@ final class Report {
 
     private Report() {}
 
-    static void write(JsonGenerator json, List<Result> results) throws IOException {
+    static void write(JsonGenerator json, ResultTable table) throws IOException {
         json.writeStartObject();
         json.writeArrayFieldStart("results");
-        for (Result result : results) {
-            write(json, result);
+        for (Result result : table.results()) {
+            write(json, table, result);
         }
         json.writeEndArray();
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, Result result) throws IOException {
+    private static void write(JsonGenerator json, ResultTable table, Result result)
+            throws IOException {
         json.writeStartObject();
         writeFields(json, result);
+        if (result.partitions() > 0) {
+            json.writeNumberField("partitions", result.partitions());
+        }
+        writeRatio(json, "baseline_ratio", table.baselineRatio(result, result.total()));
+        writeRatio(json, "uncontended_ratio", table.uncontendedRatio(result));
+        if (result.firstMinute().isPresent()) {
+            FirstMinute first = result.firstMinute().get();
+            json.writeObjectFieldStart("first_minute");
+            json.writeBooleanField("cold_start", first.isColdStart());
+            writeFigures(json, first.window());
+            writeRatio(json, "baseline_ratio", table.baselineRatio(result, first.window()));
+            json.writeEndObject();
+        }
         json.writeEndObject();
     }
 
+    private static void writeRatio(JsonGenerator json, String name, Optional<Double> ratio)
+            throws IOException {
+        if (ratio.isPresent()) {
+            json.writeNumberField(name, rounded(ratio.get()));
+        }
+    }
+
     static void writeFields(JsonGenerator json, Result result) throws IOException {
-        Window total = result.total();
         json.writeStringField("target", result.target());
         json.writeStringField("workload", result.workload().word());
         json.writeNumberField("concurrency", result.concurrency());
+        writeFigures(json, result.total());
+        if (!result.lastError().isEmpty()) {
+            json.writeStringField("last_error", result.lastError());
+        }
+        write(json, result.warmUp());
+        writeRounds(json, result);
+    }
+
+    private static void writeFigures(JsonGenerator json, Window total) throws IOException {
         json.writeNumberField("ops_per_s", rounded(total.operationsPerSecond()));
         json.writeNumberField(
                 "ops_per_server_cpu_s", rounded(total.operationsPerServerCpuSecond()));
@@ -49,16 +81,13 @@ final class Report {
         json.writeNumberField("max_ms", total.percentileMillis(HUNDRED));
         json.writeNumberField("errors", total.errors());
         json.writeNumberField("cancelled_percent", rounded(total.cancelledPercent()));
-        if (!result.lastError().isEmpty()) {
-            json.writeStringField("last_error", result.lastError());
-        }
+
         json.writeNumberField("operations", total.operations());
         json.writeNumberField("measured_s", rounded(total.time().toNanos() / NANOS_PER_SECOND));
         json.writeNumberField(
                 "server_cpu_s", rounded(total.serverCpu().toNanos() / NANOS_PER_SECOND));
         json.writeNumberField("server_cpu_us_per_op", rounded(cpuMicros(total)));
-        write(json, result.warmUp());
-        writeRounds(json, result);
+        json.writeNumberField("jit_cpu_percent", rounded(total.compilerPercent()));
     }
 
     private static void writeRounds(JsonGenerator json, Result result) throws IOException {
@@ -93,24 +122,39 @@ final class Report {
         return round(result) + warmUp(result.warmUp());
     }
 
+    static String line(String target, Workload workload, FirstMinute first) {
+        return "%-15s %-15s %s %s"
+                .formatted(
+                        target, workload.word(), first.label(), figures(workload, first.window()));
+    }
+
     static String round(Result result) {
-        Window total = result.total();
         return String.format(
                 Locale.ROOT,
-                "%-15s %-15s %4d callers %8.0f op/s %8.0f op/server-CPU-s %7.1f us/op"
-                        + "  p50 %7.2f ms  p99 %7.2f ms  errors %d%s",
+                "%-15s %-15s %4d callers %s",
                 result.target(),
                 result.workload().word(),
                 result.concurrency(),
+                figures(result.workload(), result.total()));
+    }
+
+    private static String figures(Workload workload, Window total) {
+        return String.format(
+                Locale.ROOT,
+                "%8.0f op/s %8.0f op/server-CPU-s %7.1f us/op"
+                        + "  p50 %7.2f ms  p99 %7.2f ms  errors %d%s%s",
                 total.operationsPerSecond(),
                 total.operationsPerServerCpuSecond(),
                 cpuMicros(total),
                 total.percentileMillis(P50),
                 total.percentileMillis(P99),
                 total.errors(),
-                result.workload().isTransfer() || total.cancelled() > 0
+                workload.isTransfer() || total.cancelled() > 0
                         ? String.format(Locale.ROOT, "  cancelled %.2f%%", total.cancelledPercent())
-                        : "");
+                        : "",
+                total.serverCpu().isZero()
+                        ? ""
+                        : "  JIT " + Math.round(total.compilerPercent()) + "%");
     }
 
     private static String warmUp(WarmUp.Result warmUp) {

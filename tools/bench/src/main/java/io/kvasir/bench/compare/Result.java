@@ -5,11 +5,14 @@ import io.kvasir.bench.load.Window;
 import io.kvasir.bench.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The measurements of one target, workload and concurrency over all rounds.
 ///
 /// @param total all rounds combined
 /// @param lastError the error of the last failed operation; empty if none failed
+/// @param partitions 0 if the benchmark does not partition this target
+/// @param firstMinute present only for the first load that the run puts on these servers
 record Result(
         String target,
         Workload workload,
@@ -17,7 +20,16 @@ record Result(
         Window total,
         List<Window> rounds,
         WarmUp.Result warmUp,
-        String lastError) {
+        String lastError,
+        int partitions,
+        Optional<FirstMinute> firstMinute) {
+    /// @param isColdStart whether the servers are known to have had no significant load before
+    record FirstMinute(Window window, boolean isColdStart) {
+        String label() {
+            return isColdStart ? "first minute" : "first minute of this run";
+        }
+    }
+
     static Result of(
             String target,
             Workload workload,
@@ -25,7 +37,34 @@ record Result(
             Window round,
             WarmUp.Result warmUp,
             String lastError) {
-        return new Result(target, workload, concurrency, round, List.of(round), warmUp, lastError);
+        return new Result(
+                target,
+                workload,
+                concurrency,
+                round,
+                List.of(round),
+                warmUp,
+                lastError,
+                0,
+                Optional.empty());
+    }
+
+    Result with(int partitionCount, Optional<FirstMinute> minute) {
+        return new Result(
+                target,
+                workload,
+                concurrency,
+                total,
+                rounds,
+                warmUp,
+                lastError,
+                partitionCount,
+                minute);
+    }
+
+    /// The target's name, with its partitions if it has several.
+    String series() {
+        return partitions > 1 ? target + ", " + partitions + " partitions" : target;
     }
 
     Result plus(Result later) {
@@ -38,6 +77,8 @@ record Result(
                 total.plus(later.total),
                 List.copyOf(allRounds),
                 warmUp,
-                later.lastError.isEmpty() ? lastError : later.lastError);
+                later.lastError.isEmpty() ? lastError : later.lastError,
+                partitions,
+                firstMinute);
     }
 }

@@ -82,10 +82,11 @@ public final class RunCommand implements Callable<Integer> {
         showing.show(
                 screen,
                 load.json(),
+                ResultTable.DEFAULT_BASELINE,
                 new Comparison(
                                 load.plan(),
                                 List.of(target),
-                                1,
+                                List.of(1),
                                 Schedule.IN_TURNS,
                                 load.random(),
                                 screen.err()::println)

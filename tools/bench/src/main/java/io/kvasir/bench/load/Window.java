@@ -9,42 +9,23 @@ import org.HdrHistogram.Histogram;
 /// @param latencies the latencies of successful operations, in microseconds
 /// @param cancelled the errors that are cancelled transactions
 /// @param serverCpu the CPU time consumed by the store's processes
+/// @param compilerCpu the part of `serverCpu` that JIT compilers consumed
 public record Window(
-        Duration time, Histogram latencies, long errors, long cancelled, Duration serverCpu) {
+        Duration time,
+        Histogram latencies,
+        long errors,
+        long cancelled,
+        Duration serverCpu,
+        Duration compilerCpu) {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double MICROS_PER_MILLI = 1e3;
-    private static final Duration STALL_MAX = Duration.ofSeconds(30);
-    private static final Duration STALL_POLL = Duration.ofMillis(10);
 
-    /// Measures for the given time, then waits at most as long again for the calls due by then. If
-    /// no call has ended, continues for up to 30 s until one does, so that a stall does not appear
-    /// as zero latency and zero errors.
+    /// Measures a single window, as [Meter#next] does.
     ///
     /// @param cpu the CPU time consumed so far
     public static Window measure(Load load, Duration time, Supplier<Duration> cpu)
             throws InterruptedException {
-        Recording recording = load.recording();
-        Duration cpuBefore = cpu.get();
-        recording.takeErrors();
-        recording.takeCancelled();
-        recording.takeLatencies();
-        long start = System.nanoTime();
-        Thread.sleep(time);
-        load.awaitDue(time);
-        long due = System.nanoTime();
-        Window ended = sinceLast(load, time);
-        while (ended.operations() + ended.errors == 0
-                && System.nanoTime() - due < STALL_MAX.toNanos()) {
-            Thread.sleep(STALL_POLL);
-            ended = sinceLast(load, time);
-        }
-        Duration measured = Duration.ofNanos(System.nanoTime() - start);
-        return new Window(
-                measured,
-                ended.latencies,
-                ended.errors,
-                ended.cancelled,
-                cpu.get().minus(cpuBefore));
+        return new Meter(load, cpu, () -> Duration.ZERO).next(time);
     }
 
     /// Collects the calls that have ended since this load's previous window.
@@ -57,6 +38,7 @@ public record Window(
                 recording.takeLatencies(),
                 recording.takeErrors(),
                 recording.takeCancelled(),
+                Duration.ZERO,
                 Duration.ZERO);
     }
 
@@ -69,7 +51,8 @@ public record Window(
                 sum,
                 errors + other.errors,
                 cancelled + other.cancelled,
-                serverCpu.plus(other.serverCpu));
+                serverCpu.plus(other.serverCpu),
+                compilerCpu.plus(other.compilerCpu));
     }
 
     public long operations() {
@@ -83,6 +66,11 @@ public record Window(
     /// Returns 0 if the servers' CPU time was too small to measure.
     public double operationsPerServerCpuSecond() {
         return serverCpu.isZero() ? 0 : operations() * NANOS_PER_SECOND / serverCpu.toNanos();
+    }
+
+    /// The JIT compilers' share of the servers' CPU time; 0 if that is unknown.
+    public double compilerPercent() {
+        return serverCpu.isZero() ? 0 : 100.0 * compilerCpu.toNanos() / serverCpu.toNanos();
     }
 
     /// The share of all calls that were cancelled transactions.

@@ -52,6 +52,17 @@ final class CassandraTarget implements Target {
                     "jdk.attach/sun.tools.attach",
                     "jdk.compiler/com.sun.tools.javac.file");
 
+    /// Without a configuration, Logback logs at the debug level.
+    private static final String LOGGING =
+            """
+            <configuration>
+              <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+                <encoder><pattern>%date %level %logger{0} %msg%n</pattern></encoder>
+              </appender>
+              <root level="INFO"><appender-ref ref="out"/></root>
+            </configuration>
+            """;
+
     private final Site site;
     private final int clientPort;
     private final int peerPort;
@@ -118,6 +129,7 @@ final class CassandraTarget implements Target {
 
     private void writeSettings(Path folder, int node) throws IOException {
         Files.createDirectories(folder);
+        Files.writeString(folder.resolve("logback.xml"), LOGGING);
         Files.writeString(
                 folder.resolve("cassandra.yaml"),
                 """
@@ -142,6 +154,7 @@ final class CassandraTarget implements Target {
                 hints_directory: '%5$s/hints'
                 cdc_raw_directory: '%5$s/cdc'
                 auto_bootstrap: false
+                batch_size_warn_threshold: 50KiB
                 """
                         .formatted(host(node), peerPort, clientPort, host(0), folder));
     }
@@ -151,9 +164,16 @@ final class CassandraTarget implements Target {
                 new ArrayList<>(
                         List.of(
                                 java.toString(),
-                                "-Xms768m",
-                                "-Xmx768m",
+                                "-Xms2g",
+                                "-Xmx2g",
+                                "-XX:+UseTransparentHugePages",
+                                // The collector and Netty as Cassandra's distribution sets them.
                                 "-XX:+UseG1GC",
+                                "-XX:MaxTenuringThreshold=1",
+                                "-XX:G1HeapRegionSize=16m",
+                                "-XX:MaxGCPauseMillis=300",
+                                "-Dio.netty.tryReflectionSetAccessible=true",
+                                "-Dlogback.configurationFile=" + folder.resolve("logback.xml"),
                                 "-Djdk.attach.allowAttachSelf=true",
                                 "-Djava.io.tmpdir=" + folder,
                                 "-Dcassandra.config=file://" + folder.resolve("cassandra.yaml"),

@@ -59,12 +59,16 @@ public final class KvasirServers {
                 controlSettings.forEach(control::change);
             }
             for (ServerProcess node : cluster.servers(Role.NODE)) {
+                if (variant.production()) {
+                    node.change("block-cache", Optional.empty());
+                    node.change("write-buffer", Optional.empty());
+                }
                 variant.nodeSettings().forEach(node::change);
             }
             for (ServerProcess server : cluster.servers()) {
                 server.launchWith(
                         server.launch()
-                                .withJavaOptions(variant.javaOptions())
+                                .withJavaOptions(variant.javaOptionsOf(server.role()))
                                 .withBuild(variant.build()));
             }
             if (variant.tls()) {

@@ -1,6 +1,7 @@
 package io.kvasir.bench.servers;
 
 import io.kvasir.cli.local.Build;
+import io.kvasir.cli.local.ServerProcess.Role;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,14 +17,16 @@ import java.util.SequencedMap;
 /// @param nodeSettings the settings of its nodes
 /// @param build the build that all its servers run
 /// @param tls whether all its ports require TLS
+/// @param production whether it omits the memory and CPU savings of a local cluster
 public record Variant(
         String name,
         List<String> javaOptions,
         SequencedMap<String, String> nodeSettings,
         Build build,
-        boolean tls) {
+        boolean tls,
+        boolean production) {
     public static final Variant PLAIN =
-            new Variant("", List.of(), new LinkedHashMap<>(), Build.present(), false);
+            new Variant("", List.of(), new LinkedHashMap<>(), Build.present(), false, false);
 
     private static final String BUILD = "build";
 
@@ -64,7 +67,32 @@ public record Variant(
                                 + " name=value, tls, or build=DIR");
             }
         }
-        return new Variant(name, options, settings, build, tls);
+        return new Variant(name, options, settings, build, tls, false);
+    }
+
+    public Variant inProduction() {
+        return new Variant(name, javaOptions, nodeSettings, build, tls, true);
+    }
+
+    /// Returns the JVM options that follow, and so override, those of a local cluster.
+    List<String> javaOptionsOf(Role role) {
+        boolean hasCollector =
+                javaOptions.stream().anyMatch(each -> each.matches("-XX:\\+Use\\w+GC"));
+        List<String> options = new ArrayList<>();
+        if (production || hasCollector) {
+            options.add("-XX:-UseSerialGC");
+        }
+        if (production) {
+            options.add("-Xmx2g");
+            if (!hasCollector) {
+                options.add("-XX:+UseG1GC");
+            }
+            if (role == Role.CONTROL_PLANE) {
+                options.add("-XX:TieredStopAtLevel=4");
+            }
+        }
+        options.addAll(javaOptions);
+        return options;
     }
 
     /// Returns the name of a target in this variant.

@@ -94,6 +94,13 @@ class CompareCommandIT {
     }
 
     @Test
+    void rejectsDescendingPartitionsAndUnmeasuredBaseline() {
+        assertThat(command.run("bench", "compare", "--partitions=3,2")).isEqualTo(2);
+        assertThat(command.run("bench", "compare", "--baseline=etcd")).isEqualTo(2);
+        assertThat(command.errors()).contains("partitions has 2 after 3", "baseline is 'etcd'");
+    }
+
+    @Test
     void rejectsYcsbEWithOneCollection() {
         assertThat(command.run("bench", "compare", "--workload=ycsb-e", "--collections=1"))
                 .isEqualTo(2);

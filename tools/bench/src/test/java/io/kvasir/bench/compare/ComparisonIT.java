@@ -95,6 +95,11 @@ class ComparisonIT {
             return other instanceof FakeTarget fake && fake.server == server;
         }
 
+        @Override
+        public boolean split(int partitions) {
+            return name.equals("splits");
+        }
+
         /// Only this target's server may run while its client is open.
         @Override
         public Store connect() {
@@ -243,6 +248,26 @@ class ComparisonIT {
                 .containsExactly("one write", "one transact-4", "one write", "one transact-4");
     }
 
+    @Test
+    void measuresEachPartitionCountButOtherStoresOnce() throws Exception {
+        List<Target> targets =
+                List.of(
+                        new FakeTarget("splits", new Server("one"), servers),
+                        new FakeTarget("whole", new Server("other"), servers));
+
+        List<Result> results =
+                compare(
+                        targets,
+                        Schedule.IN_TURNS,
+                        1,
+                        Collections.synchronizedList(new ArrayList<>()));
+
+        assertThat(results)
+                .filteredOn(each -> each.workload() == Workload.WRITE)
+                .extracting(each -> each.target() + " " + each.partitions())
+                .containsExactly("splits 1", "whole 0", "splits 3");
+    }
+
     private static List<Result> compare(
             List<Target> targets, Schedule schedule, int rounds, List<String> progress)
             throws Exception {
@@ -259,7 +284,7 @@ class ComparisonIT {
         return new Comparison(
                         plan,
                         targets,
-                        1,
+                        List.of(1, 3),
                         schedule,
                         TURN,
                         RandomGeneratorFactory.<SplittableGenerator>of("L64X128MixRandom")

@@ -23,8 +23,7 @@ class WindowTest {
         int[] second = {0};
 
         WarmUp.Result result =
-                new WarmUp(200, () -> Duration.ZERO)
-                        .run(() -> window(1, Math.min(100 + 20 * second[0]++, 1000), 0, 1));
+                warmUp(200, () -> window(1, Math.min(100 + 20 * second[0]++, 1000), 0, 1));
 
         // Performance is constant from the 45th second on.
         assertThat(result.perSecond()).hasSizeBetween(45, 45 + 2 * WarmUp.STEADY_WINDOWS);
@@ -37,9 +36,7 @@ class WindowTest {
     void fewSimilarWindowsDoNotEndWarmUp() throws InterruptedException {
         int[] second = {0};
 
-        WarmUp.Result result =
-                new WarmUp(200, () -> Duration.ZERO)
-                        .run(() -> window(1, second[0]++ < 40 ? 1000 : 1400, 0, 1));
+        WarmUp.Result result = warmUp(200, () -> window(1, second[0]++ < 40 ? 1000 : 1400, 0, 1));
 
         assertThat(result.perSecond()).hasSizeGreaterThan(80);
         assertThat(result.isSteady()).isTrue();
@@ -51,8 +48,9 @@ class WindowTest {
         boolean[] slow = {false};
 
         WarmUp.Result result =
-                new WarmUp(100, () -> Duration.ZERO)
-                        .run(() -> {
+                warmUp(
+                        100,
+                        () -> {
                             slow[0] = !slow[0];
                             return slow[0] ? window(1, 500, 0, 1) : window(1, 1000, 0, 2);
                         });
@@ -64,15 +62,10 @@ class WindowTest {
     /// On a busy machine, windows may be similar although the servers are still getting faster.
     @Test
     void warmUpContinuesDuringJitCompilation() throws InterruptedException {
-        Duration[] compiled = {Duration.ZERO};
+
         int[] second = {0};
 
-        WarmUp.Result result =
-                new WarmUp(200, () -> compiled[0])
-                        .run(() -> {
-                            compiled[0] = compiled[0].plusMillis(second[0]++ < 100 ? 200 : 10);
-                            return window(1, 1000, 0, 1);
-                        });
+        WarmUp.Result result = warmUp(200, () -> compiling(second[0]++ < 100 ? 200 : 10));
 
         assertThat(result.perSecond()).hasSizeBetween(101, 100 + WarmUp.STEADY_WINDOWS);
         assertThat(result.isSteady()).isTrue();
@@ -82,13 +75,52 @@ class WindowTest {
     void warmUpIsBounded() throws InterruptedException {
         int[] count = {100};
 
-        WarmUp.Result result =
-                new WarmUp(6, () -> Duration.ZERO).run(() -> window(1, count[0] *= 2, 0, 1));
+        WarmUp.Result result = warmUp(6, () -> window(1, count[0] *= 2, 0, 1));
 
         assertThat(result.perSecond()).hasSize(6);
         assertThat(result.isSteady()).isFalse();
     }
 
+    @Test
+    void idleCompilersShortenWarmUp() throws InterruptedException {
+        WarmUp.Result result = warmUp(200, () -> compiling(0));
+
+        assertThat(result.perSecond()).hasSize(2 * WarmUp.IDLE_WINDOWS);
+        assertThat(result.isSteady()).isTrue();
+        assertThat(result.firstMinute()).isEmpty();
+        assertThat(new WarmUp(200).run(() -> compiling(0), true).perSecond()).hasSize(60);
+    }
+
+    @Test
+    void firstMinuteExcludesLaterWindows() throws InterruptedException {
+        int[] second = {0};
+
+        Window minute =
+                warmUp(90, () -> compiling(second[0]++ < 60 ? 500 : 100))
+                        .firstMinute()
+                        .orElseThrow();
+
+        assertThat(minute.operations()).isEqualTo(60_000);
+        assertThat(minute.compilerPercent()).isEqualTo(50);
+    }
+
+    private static WarmUp.Result warmUp(int windowsMax, WarmUp.Source windows)
+            throws InterruptedException {
+        return new WarmUp(windowsMax).run(windows, false);
+    }
+
+    private static Window compiling(int millis) {
+        Window plain = window(1, 1000, 0, 1);
+        return new Window(
+                plain.time(),
+                plain.latencies(),
+                0,
+                0,
+                plain.serverCpu(),
+                Duration.ofMillis(millis));
+    }
+
+    /// The compilers take 4% of the CPU time: little, but not idle.
     private static Window window(int seconds, int operations, int errors, int cpuSeconds) {
         Histogram latencies = new Histogram(60_000_000, 3);
         latencies.recordValueWithCount(1000, operations);
@@ -97,6 +129,7 @@ class WindowTest {
                 latencies,
                 errors,
                 errors / 2,
-                Duration.ofSeconds(cpuSeconds));
+                Duration.ofSeconds(cpuSeconds),
+                Duration.ofMillis(40L * cpuSeconds));
     }
 }
