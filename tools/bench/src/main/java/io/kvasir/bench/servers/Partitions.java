@@ -2,13 +2,16 @@ package io.kvasir.bench.servers;
 
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.PartitionStatus;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +22,9 @@ final class Partitions {
     private static final long POLL_MILLIS = 200;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    /// The number of distinct values of the first four bytes of a hash.
+    private static final long HASHES = 1L << Integer.SIZE;
+
     private final KvasirClient client;
     private final String table;
 
@@ -27,7 +33,8 @@ final class Partitions {
         this.table = table;
     }
 
-    /// Splits partitions, largest first, until there are enough. Returns when all have leaders.
+    /// Halves the widest hash ranges until there are enough, so that every run has the same
+    /// partitions. Returns when all have leaders.
     static void split(KvasirServers servers, String table, int wanted) throws InterruptedException {
         try (KvasirClient client = servers.clientFor(servers.routers()).build()) {
             new Partitions(client, table).split(wanted);
@@ -35,18 +42,41 @@ final class Partitions {
     }
 
     private void split(int wanted) throws InterruptedException {
-        List<PartitionStatus> now = of(client.describeCluster());
+        List<Slice> now = of(client.describeCluster());
         while (now.size() < wanted) {
             now.stream()
-                    .sorted(Comparator.comparingLong(PartitionStatus::getStoredBytes).reversed())
+                    .sorted(Comparator.comparingLong(Slice::width).reversed())
                     .limit(wanted - now.size())
                     .forEach(each ->
-                            client.admin().split(each.getPartition().getId(), Optional.empty()));
+                            client.admin().split(each.partition(), Optional.of(each.middle())));
             now = awaitSplit(now.size());
         }
     }
 
-    private List<PartitionStatus> of(DescribeClusterResponse cluster) {
+    /// The part of the table's hashes that one partition holds.
+    private record Slice(long partition, long width, Bytes middle) {
+        static Slice of(PartitionStatus status, KeyRange table) {
+            KeyRange range = ClusterCodec.fromWire(status.getPartition().getRange());
+            Bytes end = range.end();
+            long from = table.contains(range.start()) ? hashOf(range.start()) : 0;
+            long to = end != null && table.contains(end) ? hashOf(end) : HASHES;
+            byte[] middle =
+                    ByteBuffer.allocate(GlobalKey.HASH_BYTES)
+                            .putInt((int) ((from + to) / 2))
+                            .array();
+            return new Slice(
+                    status.getPartition().getId(),
+                    to - from,
+                    table.start().concat(Bytes.ofOwned(middle)));
+        }
+
+        private static long hashOf(Bytes bound) {
+            byte[] padded = Arrays.copyOf(bound.array(), GlobalKey.KEYSPACE_BYTES + Integer.BYTES);
+            return Integer.toUnsignedLong(ByteBuffer.wrap(padded).getInt(GlobalKey.KEYSPACE_BYTES));
+        }
+    }
+
+    private List<Slice> of(DescribeClusterResponse cluster) {
         KeyRange keys =
                 cluster.getTablesList().stream()
                         .filter(each -> each.getName().equals(table))
@@ -56,12 +86,13 @@ final class Partitions {
         return cluster.getPartitionsList().stream()
                 .filter(each ->
                         ClusterCodec.fromWire(each.getPartition().getRange()).overlaps(keys))
+                .map(each -> Slice.of(each, keys))
                 .toList();
     }
 
     /// Waits until there are more partitions than before, no change is in progress, and all have
     /// leaders. A split that was just requested may not be visible yet.
-    private List<PartitionStatus> awaitSplit(int before) throws InterruptedException {
+    private List<Slice> awaitSplit(int before) throws InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
