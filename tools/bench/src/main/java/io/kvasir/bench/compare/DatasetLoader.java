@@ -1,5 +1,6 @@
 package io.kvasir.bench.compare;
 
+import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Dataset;
 import io.kvasir.bench.workload.Feature;
@@ -35,7 +36,12 @@ final class DatasetLoader {
         if (!store.whyNot(Workload.WRITE).isEmpty()) {
             return;
         }
-        all(known, data.items(), key -> put(new Operation.Put(key, value(key))));
+        // The first items are single puts, so that every store starts from the same load.
+        if (known > 0 && store instanceof KvasirStore kvasir) {
+            kvasir.load(known, data.items(), this::value);
+        } else {
+            all(known, data.items(), key -> put(new Operation.Put(key, value(key))));
+        }
         if (known == 0 && workloads.stream().anyMatch(Workload::needsCollections)) {
             int each = data.placesEach();
             all(

@@ -9,11 +9,14 @@ import io.kvasir.bench.servers.Variant;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,6 +65,12 @@ public final class GrowthCommand implements Callable<Integer> {
                             + " splitting.")
     private boolean atRest;
 
+    @Option(
+            names = "--picture",
+            paramLabel = "FILE",
+            description = "Write an SVG: p50 and p99 latency against the number of items.")
+    private @Nullable Path picture;
+
     @Mixin private LoadOptions load = new LoadOptions();
 
     @Mixin private ClusterOptions cluster = new ClusterOptions();
@@ -77,6 +86,10 @@ public final class GrowthCommand implements Callable<Integer> {
         Plan plan = load.plan();
         requireGrowth("then-items", plan.data().items(), thenItems);
         requireGrowth("then-partitions", 1, thenPartitions);
+        if (picture != null && !Files.isDirectory(picture.toAbsolutePath().resolveSibling(""))) {
+            throw new InvalidArgumentException(
+                    "picture is " + picture + "; its directory must exist");
+        }
         Path place = folder.path("kvasir-growth");
         Site site =
                 new Site(
@@ -126,7 +139,14 @@ public final class GrowthCommand implements Callable<Integer> {
         }
     }
 
-    private void show(List<Growth.Step> steps) {
+    private void show(List<Growth.Step> steps) throws IOException {
+        print(steps);
+        if (picture != null) {
+            Files.writeString(picture, Picture.ofGrowth(steps));
+        }
+    }
+
+    private void print(List<Growth.Step> steps) {
         if (load.json()) {
             screen.out()
                     .println(

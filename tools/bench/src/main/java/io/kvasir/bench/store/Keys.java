@@ -1,5 +1,11 @@
 package io.kvasir.bench.store;
 
+import io.kvasir.model.Bytes;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyspaceId;
+import java.nio.ByteBuffer;
+import java.util.stream.LongStream;
+
 /// The key format of all stores: 16 characters that sort in numeric order.
 final class Keys {
     private static final int DIGITS = 12;
@@ -10,5 +16,19 @@ final class Keys {
     static String text(long key) {
         String digits = Long.toString(key);
         return "user" + ZEROS.substring(Math.min(DIGITS, digits.length())) + digits;
+    }
+
+    /// Returns consecutive keys in the order in which Kvasir stores them, that of their hashes.
+    static long[] inHashOrder(long from, int count) {
+        return LongStream.range(0, count)
+                .map(i -> ((hash(from + i) >>> (Integer.SIZE + 1)) << Integer.SIZE) | i)
+                .sorted()
+                .map(packed -> from + (int) packed)
+                .toArray();
+    }
+
+    private static long hash(long key) {
+        Bytes global = GlobalKey.itemCollection(new KeyspaceId(0), Bytes.utf8(text(key)));
+        return ByteBuffer.wrap(global.array()).getLong(GlobalKey.KEYSPACE_BYTES);
     }
 }

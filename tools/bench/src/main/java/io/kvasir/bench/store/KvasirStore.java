@@ -23,12 +23,14 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /// A store accessed with Kvasir's Java client, through routers or directly on the storage nodes.
 public final class KvasirStore implements Store {
     /// The table that most workloads use.
     public static final String ITEMS = "BenchItems";
 
+    private static final int SORTED_KEYS_MAX = 1 << 24;
     private static final String COLLECTIONS = "BenchCollections";
     private static final String KEY = "k";
     private static final String PLACE = "p";
@@ -74,6 +76,16 @@ public final class KvasirStore implements Store {
             client.createTable(table, schema);
         } catch (TableAlreadyExistsException already) {
             // An earlier turn created it.
+        }
+    }
+
+    /// Writes the items from `from` up to `to` in batches and in storage order, so that each
+    /// compaction rewrites only a narrow key range.
+    public void load(long from, long to, LongFunction<Bytes> values) throws Exception {
+        for (long first = from; first < to; first += SORTED_KEYS_MAX) {
+            long[] keys = Keys.inHashOrder(first, (int) Math.min(SORTED_KEYS_MAX, to - first));
+            new ItemBatches(client, ITEMS, i -> item(keys[(int) i], values.apply(keys[(int) i])))
+                    .put(keys.length);
         }
     }
 

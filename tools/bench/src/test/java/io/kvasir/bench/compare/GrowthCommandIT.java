@@ -30,6 +30,7 @@ class GrowthCommandIT {
                         "--warm-up=1",
                         "--concurrency=8",
                         "--at-rest",
+                        "--picture=" + folder.resolve("steps.svg"),
                         "--dir=" + folder,
                         "--json");
 
@@ -48,6 +49,7 @@ class GrowthCommandIT {
                         "1000 items, 3 partitions: write, 0 errors");
         assertThat(command.errors().lines().filter(line -> line.startsWith("compacted after")))
                 .hasSize(3);
+        assertThat(folder.resolve("steps.svg")).content().contains(">500<", ">1,000<");
         assertThat(folder.resolve("kvasir-growth")).doesNotExist();
     }
 
@@ -62,9 +64,9 @@ class GrowthCommandIT {
     }
 
     @Test
-    void rejectsPictureOption() {
-        assertThat(command.run("bench", "growth", "--then-items=1", "--picture=steps.svg"))
+    void rejectsPictureInMissingDirectory() {
+        assertThat(command.run("bench", "growth", "--picture=" + folder.resolve("none/steps.svg")))
                 .isEqualTo(2);
-        assertThat(command.errors()).contains("--picture");
+        assertThat(command.errors()).contains("its directory must exist");
     }
 }

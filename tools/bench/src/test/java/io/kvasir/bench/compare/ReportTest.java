@@ -56,6 +56,21 @@ class ReportTest {
         assertThat(table.lines().getLast()).contains("30% of the uncontended rate");
     }
 
+    @Test
+    void drawsEachTenfoldGrowthEquallyWide() {
+        Result result = result("kvasir", Workload.WRITE, 0, 10);
+
+        String svg =
+                Picture.ofGrowth(
+                        List.of(
+                                new Growth.Step(10, 1, result),
+                                new Growth.Step(100, 1, result),
+                                new Growth.Step(1000, 1, result),
+                                new Growth.Step(1000, 3, result)));
+
+        assertThat(svg).containsPattern("points=\"84.0,\\S+ 230.0,\\S+ 376.0,\\S+\"");
+    }
+
     private static Result result(String target, Workload workload, int partitions, int operations) {
         var warmUp = new WarmUp.Result(List.of(), List.of(), true, Optional.empty());
         return Result.of(target, workload, 64, window(operations), warmUp, "")
