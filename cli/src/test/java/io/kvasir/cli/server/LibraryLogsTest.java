@@ -22,6 +22,18 @@ class LibraryLogsTest {
     }
 
     @Test
+    void failedSpanExportIsAWarning() {
+        written.start();
+        root.addAppender(written);
+        LibraryLogs.join();
+        java.util.logging.Logger.getLogger("io.opentelemetry.exporter.Http").severe("failed");
+        java.util.logging.Logger.getLogger("io.grpc.Server").severe("failed");
+        assertThat(written.list)
+                .extracting(event -> event.getLevel().toString())
+                .containsExactly("WARN", "ERROR");
+    }
+
+    @Test
     void bridgesLibraryLogsAtTheSameLevel() {
         written.start();
         root.addAppender(written);
