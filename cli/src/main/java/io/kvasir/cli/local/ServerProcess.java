@@ -55,6 +55,7 @@ public final class ServerProcess {
     private static final String READY = "/readyz";
     private static final String READY_REPLICAS = "/readyz/replicas";
     private static final long POLL_MILLIS = 20;
+    private static final long TLS_POLL_MILLIS = 250;
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final int LOG_TAIL_CHARS = 2000;
     private static final int PROBE_MILLIS = 2000;
@@ -280,9 +281,9 @@ public final class ServerProcess {
 
     /// Requires TLS on all ports from the next start.
     public void requireTls(Path certificate, Path key, Path authority) {
-        change("tls-certificate", LocalCluster.quoted(certificate.toAbsolutePath().toString()));
-        change("tls-key", LocalCluster.quoted(key.toAbsolutePath().toString()));
-        change("tls-authority", LocalCluster.quoted(authority.toAbsolutePath().toString()));
+        change("tls-certificate", certificate);
+        change("tls-key", key);
+        change("tls-authority", authority);
         change("tls", "require");
         change("http-tls", "require");
         if (role == Role.ROUTER) {
@@ -304,6 +305,10 @@ public final class ServerProcess {
     /// Changes or adds a value in the settings file, for the next start.
     public void change(String key, String value) {
         change(key, Optional.of(value));
+    }
+
+    public void change(String key, Path file) {
+        change(key, LocalCluster.quoted(file.toAbsolutePath().toString()));
     }
 
     /// @param value empty removes the setting
@@ -408,7 +413,11 @@ public final class ServerProcess {
             if (given.isPresent()) {
                 throw new IllegalStateException(given.get() + log() + ":\n" + logTail());
             }
-            sleep();
+            // Each HTTPS probe costs the starting server a full handshake.
+            sleep(
+                    url("http-port", "http-tls").getScheme().equals("https")
+                            ? TLS_POLL_MILLIS
+                            : POLL_MILLIS);
             reason = notReady(path);
         }
     }
@@ -492,8 +501,12 @@ public final class ServerProcess {
     }
 
     static void sleep() {
+        sleep(POLL_MILLIS);
+    }
+
+    private static void sleep(long millis) {
         try {
-            Thread.sleep(POLL_MILLIS);
+            Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
