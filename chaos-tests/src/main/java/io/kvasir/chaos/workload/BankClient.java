@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -30,6 +31,8 @@ final class BankClient implements Step {
     static final int ACCOUNTS = 8;
     static final long OPENING = 100;
     private static final int AMOUNT_MAX = 20;
+    private static final int BURST_ONE_IN = 16;
+    private static final int BURST_TRANSFERS = 8;
 
     private final List<String> tables;
     private final DataPlane data;
@@ -81,21 +84,38 @@ final class BankClient implements Step {
 
     @Override
     public void run() {
-        if (random.nextInt(3) == 0) {
+        if (random.nextInt(BURST_ONE_IN) == 0) {
+            burst();
+        } else if (random.nextInt(3) == 0) {
             readAll();
         } else {
-            transfer();
+            transfer(drawTransfer());
         }
     }
 
-    private void transfer() {
+    /// Runs transfers that contend for the same locks, and a read among them.
+    private void burst() {
+        List<CompletableFuture<Void>> transfers = new ArrayList<>();
+        for (int i = 0; i < BURST_TRANSFERS; i++) {
+            List<TransactWrite.Action> actions = drawTransfer();
+            transfers.add(
+                    CompletableFuture.runAsync(
+                            () -> transfer(actions), Thread::startVirtualThread));
+        }
+        readAll();
+        transfers.forEach(CompletableFuture::join);
+    }
+
+    private List<TransactWrite.Action> drawTransfer() {
         int from = random.nextInt(ACCOUNTS);
         int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
         long amount = 1L + random.nextInt(AMOUNT_MAX);
-        List<TransactWrite.Action> actions =
-                List.of(
-                        adding(account(from), -amount, "#n >= :least", amount),
-                        adding(account(to), amount, "#n >= :least", 0));
+        return List.of(
+                adding(account(from), -amount, "#n >= :least", amount),
+                adding(account(to), amount, "#n >= :least", 0));
+    }
+
+    private void transfer(List<TransactWrite.Action> actions) {
         long invoked = Recorder.now();
         recorder.event("direct", "transfer", "", invoked, moved(actions));
     }

@@ -40,9 +40,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A deliberately misbehaving access path that sends strong reads and plain puts to any replica,
-/// ignoring leadership and without retries. It exposes a node that wrongly acts as leader.
+/// A deliberately misbehaving access path that sends reads and plain puts to any replica, ignoring
+/// leadership and without retries. It exposes a node that wrongly acts as leader. It also reads
+/// from followers, which routing avoids while a partition is being written.
 public final class NodePath implements AccessPath {
+    private static final int STALENESS_MILLIS_MAX = 5_000;
+
     private final Supplier<ClusterMap> map;
     private final Connections connections;
     private final RandomGenerator random;
@@ -73,7 +76,7 @@ public final class NodePath implements AccessPath {
     public boolean takes(Action action) {
         return action instanceof Action.Put
                 || (action instanceof Action.Read(var consistency)
-                        && consistency == Action.Consistency.STRONG);
+                        && consistency != Action.Consistency.SESSION);
     }
 
     @Override
@@ -111,19 +114,21 @@ public final class NodePath implements AccessPath {
         try {
             return action instanceof Action.Put(String value)
                     ? put(stub, asked, key, place.holding(value))
-                    : read(stub, asked, key);
+                    : read(stub, asked, key, action.isStrong());
         } catch (StatusRuntimeException e) {
             String reason = node.id() + ": " + e.getStatus();
             return action.isRead() ? new Result.Rejected(reason) : new Result.Unknown(reason);
         }
     }
 
-    private Result read(StorageGrpc.StorageBlockingStub stub, PartitionRef asked, Bytes key) {
+    private Result read(
+            StorageGrpc.StorageBlockingStub stub, PartitionRef asked, Bytes key, boolean strong) {
         ReadResponse reply =
                 stub.read(
                         ReadRequest.newBuilder()
                                 .setPartition(asked)
-                                .setConsistency(Consistency.STRONG)
+                                .setConsistency(strong ? Consistency.STRONG : Consistency.EVENTUAL)
+                                .setStalenessMaxMs(STALENESS_MILLIS_MAX)
                                 .setKeys(KeysRead.newBuilder().addKeys(ItemCodec.toWire(key)))
                                 .build());
         if (reply.hasError()) {
@@ -137,7 +142,8 @@ public final class NodePath implements AccessPath {
         return new Result.Seen(
                 ItemPlace.shown(found),
                 new Stamp(asked.getId(), reply.getAppliedIndex(), item.getVersion()),
-                0);
+                // The response must keep both its own bound and the requested one.
+                Math.min(reply.getStalenessMs(), STALENESS_MILLIS_MAX));
     }
 
     private Result put(
