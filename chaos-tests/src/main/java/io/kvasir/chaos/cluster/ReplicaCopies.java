@@ -10,6 +10,7 @@ import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.NodeStatus;
+import io.kvasir.proto.v1.Partition;
 import io.kvasir.proto.v1.PartitionStatus;
 import io.kvasir.testkit.history.ReplicaChecksum;
 import io.kvasir.testkit.history.ReplicaDigest;
@@ -46,17 +47,25 @@ public final class ReplicaCopies implements AutoCloseable {
     public record Compared(List<ReplicaChecksum> checksums, Set<PartitionId> unlevel) {}
 
     /// Hashes all replicas, repeating until those of each partition are seen at the same log index.
+    /// Sweeps of tokens and jobs write for minutes after a run, so partitions rest at different
+    /// times.
     public Compared atRest() throws InterruptedException {
         List<ReplicaChecksum> all = new ArrayList<>();
         Set<PartitionId> unlevel = new LinkedHashSet<>();
+        Set<Partition> level = new HashSet<>();
         for (int round = 0; round < ROUNDS_MAX; round++) {
             Optional<DescribeClusterResponse> cluster = watch.now();
             if (cluster.isPresent()) {
                 unlevel.clear();
                 for (PartitionStatus partition : cluster.get().getPartitionsList()) {
+                    if (level.contains(partition.getPartition())) {
+                        continue;
+                    }
                     List<ReplicaChecksum> replicas = pull(cluster.get(), partition);
                     all.addAll(replicas);
-                    if (!areLevel(replicas, partition.getPartition().getReplicasCount())) {
+                    if (areLevel(replicas, partition.getPartition().getReplicasCount())) {
+                        level.add(partition.getPartition());
+                    } else {
                         unlevel.add(new PartitionId(partition.getPartition().getId()));
                     }
                 }

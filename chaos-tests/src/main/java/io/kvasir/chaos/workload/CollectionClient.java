@@ -27,6 +27,7 @@ final class CollectionClient implements Step {
     static final String SORT = "s";
     static final KeySchema SCHEMA = KeySchema.of(KEY, KeyType.S, SORT, KeyType.N);
     private static final int INSERTS_MAX = 150;
+    private static final int COLLECTIONS_PER_SCAN = 20;
     private static final int KEY_SPREAD = 1_000_000;
 
     private final String table;
@@ -106,7 +107,11 @@ final class CollectionClient implements Step {
                 () -> client.get().pages((strong ? query.strong() : query).limit(page())));
     }
 
+    /// Scans become rarer as the table grows, so that their load stays constant in a long run.
     private void scan() {
+        if (random.nextInt(1 + generation / COLLECTIONS_PER_SCAN) > 0) {
+            return;
+        }
         var _ =
                 read(
                         collection(),
