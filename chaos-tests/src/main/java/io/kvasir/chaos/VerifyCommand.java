@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -79,11 +80,11 @@ public final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--faults",
             paramLabel = "LIST",
-            defaultValue = "all",
             description =
                     "Faults to inject: all, none, or comma-separated names. A name may be"
-                            + " a prefix, such as 'kill'; -name excludes it. See --list-faults.")
-    private String faults;
+                            + " a prefix, such as 'kill'; -name excludes it. See --list-faults"
+                            + " (default: all).")
+    private @Nullable String faults;
 
     @Option(names = "--list-faults", description = "List all faults and exit.")
     private boolean listFaults;
@@ -115,6 +116,14 @@ public final class VerifyCommand implements Callable<Integer> {
     private boolean tlsRollout;
 
     @Option(
+            names = "--all-features",
+            description =
+                    "Also use TLS, users and policies, the audit log, tracing, encrypted"
+                            + " backups, consumer groups and a queue-like table. Changes the"
+                            + " defaults to --nodes 4 and --faults all,timed.")
+    private boolean allFeatures;
+
+    @Option(
             names = "--regions",
             defaultValue = "1",
             description =
@@ -136,11 +145,8 @@ public final class VerifyCommand implements Callable<Integer> {
             description = "One-way delay between regions (default: 20ms).")
     private String regionDelay;
 
-    @Option(
-            names = "--nodes",
-            defaultValue = "3",
-            description = "Storage nodes in the local cluster (default: 3).")
-    private int nodes;
+    @Option(names = "--nodes", description = "Storage nodes in the local cluster (default: 3).")
+    private @Nullable Integer nodes;
 
     @Option(
             names = "--clients",
@@ -251,7 +257,7 @@ public final class VerifyCommand implements Callable<Integer> {
             Namespaces.missing()
                     .ifPresent(reason -> screen.err().println("no network faults: " + reason));
         }
-        Judgement judgement = new VerifyRun(options(FaultKind.parse(faults), work), log()).run();
+        Judgement judgement = new VerifyRun(options(work), log()).run();
         print(judgement);
         return judgement.passes();
     }
@@ -312,23 +318,25 @@ public final class VerifyCommand implements Callable<Integer> {
         return lines.stream().noneMatch(line -> line.result() == Mutations.Result.MISSED);
     }
 
-    private VerifyOptions options(List<FaultKind> kinds, Path work) {
+    private VerifyOptions options(Path work) {
+        String kinds = Objects.requireNonNullElse(faults, allFeatures ? "all,timed" : "all");
         return new VerifyOptions(
                 minutes,
                 seedOrFresh(),
                 report,
                 work.resolve("cluster"),
                 cluster == null ? List.of() : cluster,
+                FaultKind.parse(kinds),
                 kinds,
-                faults,
                 backend == null ? BackendKind.usual() : backend,
-                nodes,
+                Objects.requireNonNullElse(nodes, allFeatures ? 4 : 3),
                 clients,
                 rate,
                 items,
                 List.of(),
                 Optional.ofNullable(upgradeFrom),
                 tlsRollout,
+                allFeatures,
                 new Topology(regions, stretched, RegionLinks.parseDelay(regionDelay)));
     }
 

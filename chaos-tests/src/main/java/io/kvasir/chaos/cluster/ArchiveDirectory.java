@@ -25,11 +25,12 @@ public final class ArchiveDirectory {
         this.parent = cluster.resolve(NAME);
     }
 
-    void attach(List<ServerProcess> routers) {
+    /// @param options empty, or a query such as `?key-file=FILE`
+    public void attach(List<ServerProcess> routers, String options) {
         setReachable(true);
         // Releases without archives ignore the variable, but would reject the setting in a file.
         SequencedMap<String, String> environment = new LinkedHashMap<>();
-        environment.put("KVASIR_ARCHIVES", "verify=file:" + parent.resolve(LINK));
+        environment.put("KVASIR_ARCHIVES", "verify=file:" + parent.resolve(LINK) + options);
         routers.forEach(router -> router.launchWith(router.launch().withEnvironment(environment)));
     }
 

@@ -61,7 +61,7 @@ public final class OwnCluster implements AutoCloseable {
             cluster.all().forEach(server -> server.launchWith(server.launch().withBuild(build)));
             cluster.nodes()
                     .forEach(node -> node.launchWith(node.launch().withJavaOptions(javaOptions)));
-            cluster.archive().attach(cluster.routers());
+            cluster.archive().attach(cluster.routers(), "");
             backend.prepare(servers);
             if (needsDisks && LoopDisks.missing().isEmpty()) {
                 cluster.disks = Optional.of(LoopDisks.mounted(cluster.nodes(), backend.mounts()));

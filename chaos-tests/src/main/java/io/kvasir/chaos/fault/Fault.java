@@ -7,6 +7,10 @@ import java.time.Duration;
 /// @param target a description of the targets
 /// @param lasts the time from injection to healing
 record Fault(String target, Duration lasts, Act inject, Act heal) {
+    Fault lasting(Duration other) {
+        return new Fault(target, other, inject, heal);
+    }
+
     /// Joins the details that are not empty.
     static String details(String first, String second) {
         return first.isEmpty() || second.isEmpty() ? first + second : first + "; " + second;

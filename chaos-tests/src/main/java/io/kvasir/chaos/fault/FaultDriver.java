@@ -4,6 +4,7 @@ import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.chaos.cluster.Supervision;
 import io.kvasir.testkit.Seed;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -31,6 +32,12 @@ public final class FaultDriver {
 
     /// While clients write, a replica that lags by less than this counts as caught up.
     public static final long ENTRIES_BEHIND_MAX = 200;
+
+    /// The duration of a timed fault.
+    public static final Duration TIMED = Duration.ofSeconds(15);
+
+    /// Lets clients connect and servers finish starting, which is no part of a failover.
+    private static final Duration REST_BEFORE_TIMED = Duration.ofSeconds(10);
 
     private static final int COMPANY_ONE_IN = 5;
     private static final long REST_MILLIS_MIN = 2_000;
@@ -79,23 +86,21 @@ public final class FaultDriver {
         return List.copyOf(records);
     }
 
-    /// Runs until the given time; a fault still active then is healed first.
-    ///
-    /// @param untilNanos a `System.nanoTime` value
-    public void run(long untilNanos) throws InterruptedException {
-        while (runOne(untilNanos)) {}
-    }
-
     /// Injects and heals the next fault, and rests.
     ///
+    /// @param untilNanos a `System.nanoTime` value at which the fault is healed early, unless it is
+    ///   timed
     /// @return false if the time is up, or if there is no fault to inject
     public boolean runOne(long untilNanos) throws InterruptedException {
         if (wanted.isEmpty() || System.nanoTime() - untilNanos >= 0) {
             return false;
         }
         FaultKind kind = draw();
+        if (kind.isTimed()) {
+            Thread.sleep(REST_BEFORE_TIMED);
+        }
         revive();
-        if (kind.destroys() && !becomesWhole(kind)) {
+        if ((kind.destroys() || kind.isTimed()) && !becomesWhole(kind)) {
             return true;
         }
         Fault fault = maker.make(kind);
@@ -104,8 +109,8 @@ public final class FaultDriver {
         long rest = random.nextLong(REST_MILLIS_MIN, REST_MILLIS_MAX);
         perform(
                 kind,
-                fault,
-                untilNanos,
+                kind.isTimed() ? fault.lasting(TIMED) : fault,
+                kind.isTimed() ? System.nanoTime() + TIMED.toNanos() : untilNanos,
                 company && wanted.contains(second) && kind.mayMeet(second)
                         ? Optional.of(second)
                         : Optional.empty());
@@ -264,7 +269,7 @@ public final class FaultDriver {
         long end = nanos - untilNanos < 0 ? nanos : untilNanos;
         long left = end - System.nanoTime();
         if (left > 0) {
-            Thread.sleep(java.time.Duration.ofNanos(left));
+            Thread.sleep(Duration.ofNanos(left));
         }
     }
 }

@@ -27,7 +27,7 @@ final class FaultFactory {
         this.aim = new TargetSelector(cluster, watch, random);
         this.processes = new ProcessFaults(cluster, healing, aim, random);
         this.machine = new MachineFaults(aim, random);
-        this.orders = new OperatorFaults(cluster, watch, random);
+        this.orders = new OperatorFaults(cluster, watch, healing, random);
         this.zones = new ZoneFaults(cluster, aim, random);
         this.network =
                 cluster.backend()
@@ -86,7 +86,7 @@ final class FaultFactory {
         }
         return switch (kind) {
             case KILL_FOLLOWER -> processes.killed(List.of(aim.follower()));
-            case KILL_LEADER -> processes.killed(List.of(aim.leader()));
+            case KILL_LEADER, TIMED_KILL -> processes.killed(List.of(aim.leader()));
             case KILL_MAJORITY -> processes.killed(aim.majority());
             case KILL_ALL_NODES -> processes.killed(cluster.nodes());
             case KILL_EVERYTHING -> processes.killed(cluster.all());
@@ -94,6 +94,8 @@ final class FaultFactory {
             case KILL_CONTROL_PLANES -> processes.killed(cluster.controlPlanes());
             case KILL_ROUTER -> processes.killed(List.of(aim.router()));
             case PAUSE_LEADER -> processes.paused(List.of(aim.leader()));
+            case TIMED_PAUSE ->
+                    processes.paused(List.of(aim.leader()), FaultDriver.TIMED.toMillis());
             case PAUSE_FOLLOWER -> processes.paused(List.of(aim.follower()));
             case PAUSE_MAJORITY -> processes.paused(aim.majority());
             case PAUSE_CONTROL_LEADER -> processes.paused(List.of(aim.controlPlaneLeader()));

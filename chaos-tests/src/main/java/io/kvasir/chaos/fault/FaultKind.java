@@ -70,6 +70,9 @@ public enum FaultKind {
     POWER_CUT(Needs.LOOP_DISKS, "a node loses power and its unsynced data"),
     POWER_CUT_ALL(Needs.LOOP_DISKS, "all nodes lose power at once"),
     ARCHIVE_OUTAGE(Needs.NOTHING, "every access to the backup archive fails"),
+    TIMED_KILL(Needs.NOTHING, "a leader is down for 15 s; service must resume within 10 s"),
+    TIMED_PAUSE(Needs.NOTHING, "the same with SIGSTOP and SIGCONT"),
+    TIMED_FOLLOWER_CUT(Needs.NETWORK, "the same with the link from a leader to one follower"),
     REGION_CUT(Needs.REGIONS, "links between regions are cut, in one direction or both"),
     REGION_SLOW(Needs.REGIONS, "links between regions are delayed by up to 3 s"),
     ZONE_LOST(Needs.ZONES, "kill -9 of all servers in one zone of a stretched cluster"),
@@ -117,9 +120,21 @@ public enum FaultKind {
     public boolean mayMeet(FaultKind other) {
         boolean noControlPlane =
                 this == KILL_EVERYTHING || this == KILL_CONTROL_PLANES || this == HALVES;
+        // Without a control plane, versions follow a node's monotonic clock by design.
+        boolean losesTime =
+                this == CLOCK_DRIFT
+                        && (other == KILL_CONTROL_LEADER || other == PAUSE_CONTROL_LEADER);
         return !destroys()
+                && !isTimed()
+                && !losesTime
                 && needs != Needs.ZONES
                 && !(noControlPlane && other == KILL_CONTROL_LEADER);
+    }
+
+    /// Whether the fault hits a healthy cluster alone, and outlasts the time allowed for failover.
+    /// That time needs an otherwise idle machine, so `all` omits these faults.
+    public boolean isTimed() {
+        return this == TIMED_KILL || this == TIMED_PAUSE || this == TIMED_FOLLOWER_CUT;
     }
 
     /// How many of a partition's three replicas the fault may disable at once; two leave no quorum.
@@ -204,7 +219,7 @@ public enum FaultKind {
             List<FaultKind> named =
                     choice().stream()
                             .filter(kind ->
-                                    name.equals("all")
+                                    (name.equals("all") && !kind.isTimed())
                                             || kind.word().equals(name)
                                             || kind.word().startsWith(name + "-"))
                             .toList();

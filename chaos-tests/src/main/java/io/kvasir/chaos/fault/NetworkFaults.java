@@ -38,6 +38,7 @@ final class NetworkFaults {
         return switch (kind) {
             case ISOLATED_LEADER -> isolated(aim.leader());
             case ISOLATED_FOLLOWER -> isolated(aim.follower());
+            case TIMED_FOLLOWER_CUT -> link(aim.leaderAndFollower());
             case HALVES -> halves();
             case BRIDGE -> bridge();
             case DEAF_LEADER -> oneWay(aim.leader(), /* hears= */ false);
@@ -80,6 +81,10 @@ final class NetworkFaults {
                         cluster.all().stream()
                                 .filter(other -> !other.name().equals(server.name()))
                                 .forEach(other -> both(server.name(), other.name())));
+    }
+
+    private Fault link(List<String> ends) {
+        return fault(String.join(" | ", ends), () -> both(ends.getFirst(), ends.getLast()));
     }
 
     private Fault halves() {

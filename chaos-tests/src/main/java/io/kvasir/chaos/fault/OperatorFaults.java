@@ -32,11 +32,14 @@ final class OperatorFaults {
 
     private final OwnCluster cluster;
     private final ClusterWatch watch;
+    private final Healing healing;
     private final RandomGenerator random;
 
-    OperatorFaults(OwnCluster cluster, ClusterWatch watch, RandomGenerator random) {
+    OperatorFaults(
+            OwnCluster cluster, ClusterWatch watch, Healing healing, RandomGenerator random) {
         this.cluster = cluster;
         this.watch = watch;
+        this.healing = healing;
         this.random = random;
     }
 
@@ -121,6 +124,8 @@ final class OperatorFaults {
             if (System.nanoTime() - start > DRAINED_NANOS_MAX) {
                 throw new IllegalStateException("the drained node still holds replicas");
             }
+            // Restarts a node that exited because a snapshot met a table corrupted earlier.
+            var _ = healing.await(0, FaultDriver.ENTRIES_BEHIND_MAX);
             Thread.sleep(PAUSE_MILLIS);
         }
         return "empty after " + (System.nanoTime() - start) / 1_000_000 + " ms";

@@ -51,6 +51,10 @@ final class ProcessFaults {
         long millis =
                 PAUSE_MILLIS_MIN
                         + (long) ((PAUSE_MILLIS_MAX - PAUSE_MILLIS_MIN) * share * share * share);
+        return paused(servers, millis);
+    }
+
+    Fault paused(List<ServerProcess> servers, long millis) {
         return new Fault(
                 names(servers),
                 Duration.ofMillis(millis),

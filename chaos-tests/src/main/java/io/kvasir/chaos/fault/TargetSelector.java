@@ -45,6 +45,23 @@ final class TargetSelector {
         return leader.map(cluster::server).orElse(cluster.nodes().get(otherwise));
     }
 
+    /// The names of a leader and of one of its followers, or of any other node if none is known.
+    List<String> leaderAndFollower() {
+        ServerProcess leader = leader();
+        List<String> followers =
+                watch.last().stream()
+                        .flatMap(last -> last.getPartitionsList().stream())
+                        .map(PartitionStatus::getPartition)
+                        .filter(partition -> partition.getLeader().equals(leader.name()))
+                        .flatMap(partition -> OperatorFaults.nodesOf(partition).stream())
+                        .filter(node -> !node.equals(leader.name()))
+                        .toList();
+        int drawn = random.nextInt(Math.max(1, followers.size()));
+        return List.of(
+                leader.name(),
+                followers.isEmpty() ? nodesBut(leader).getFirst().name() : followers.get(drawn));
+    }
+
     /// The node that leads the fewest partitions.
     ServerProcess follower() {
         var leaders = watch.leadersByNode();

@@ -35,9 +35,6 @@ public final class TlsRollout {
     /// How long clients run against each mix of modes and certificates.
     private static final Duration HOLD = Duration.ofSeconds(1);
 
-    private static final String DIRECT_CLIENT = "direct-client";
-    private static final String REPLICA_READER = "replica-reader";
-
     private final OwnCluster cluster;
     private final ClusterWatch watch;
     private final FaultDriver driver;
@@ -92,7 +89,7 @@ public final class TlsRollout {
 
     private String installOldAuthority() throws IOException {
         installed.trust(oldAuthority);
-        issueAll(oldAuthority);
+        installed.issueAll(oldAuthority, cluster.all());
         for (ServerProcess server : cluster.all()) {
             TlsFiles files = installed.files(server.name());
             server.change("tls-certificate", quoted(files.certificate()));
@@ -104,15 +101,6 @@ public final class TlsRollout {
 
     private static String quoted(Optional<Path> file) {
         return "'" + file.orElseThrow().toString().replace("'", "''") + "'";
-    }
-
-    private void issueAll(CertificateAuthority issuer) throws IOException {
-        installed.install(issuer, DIRECT_CLIENT, Role.ROUTER, List.of());
-        installed.install(issuer, REPLICA_READER, Role.MEMBER, List.of());
-        for (ServerProcess server : cluster.all()) {
-            Role role = server.role() == ServerProcess.Role.ROUTER ? Role.ROUTER : Role.MEMBER;
-            installed.install(issuer, server.name(), role, List.of(server.host()));
-        }
     }
 
     private Fault restart(ServerProcess server, TlsMode mode) {
@@ -136,10 +124,7 @@ public final class TlsRollout {
     private String switchClients() throws InterruptedException {
         awaitAccepted("plain text", TlsMaterial.PLAIN_TEXT);
         awaitAccepted("the old authority", member(oldAuthority, oldAuthority));
-        clients.useTls(
-                installed.files(DIRECT_CLIENT),
-                installed.files(REPLICA_READER),
-                cluster.controlPlaneAddresses());
+        installed.secure(clients, cluster.controlPlaneAddresses());
         return "use TLS";
     }
 
@@ -172,7 +157,7 @@ public final class TlsRollout {
     }
 
     private String replaceCertificates() throws IOException, InterruptedException {
-        issueAll(newAuthority);
+        installed.issueAll(newAuthority, cluster.all());
         awaitAccepted(
                 "a client that trusts only the new authority", member(oldAuthority, newAuthority));
         return "presented on " + ports.size() + " ports";

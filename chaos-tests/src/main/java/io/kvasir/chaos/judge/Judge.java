@@ -72,14 +72,18 @@ public final class Judge {
             List<Complaint> complaints,
             List<FaultRecord> faults,
             Optional<String> lacks) {
-        return Map.of(
+        Map<String, Verdict> verdicts = new TreeMap<>();
+        verdicts.put(
                 "server-errors",
                 ServerErrors.check(
-                        recorder.events().size(), recorder.internalAnswers(), complaints, faults),
-                "service",
-                nothingChecked(Service.check(probes, faults)),
-                "liveness",
-                liveness(faults, lacks));
+                        recorder.events().size(), recorder.internalAnswers(), complaints, faults));
+        verdicts.put("service", nothingChecked(Service.check(probes, faults)));
+        verdicts.put("liveness", liveness(faults, lacks));
+        List<FaultRecord> timed = faults.stream().filter(fault -> fault.kind().isTimed()).toList();
+        if (!timed.isEmpty()) {
+            verdicts.put("failover", Failover.check(probes, timed));
+        }
+        return verdicts;
     }
 
     static Verdict nothingChecked(Verdict verdict) {

@@ -60,6 +60,13 @@ final class HistoryJson {
                     page.completedNanos(),
                     List.of(page.collection(), page.stalenessMs(), page.keys()));
         }
+        for (Recorder.Probe probe : recorder.probes()) {
+            lines.line(
+                    "probe",
+                    probe.invokedNanos(),
+                    probe.completedNanos(),
+                    List.of(probe.table(), probe.served()));
+        }
         for (MapObservation map : history.maps()) {
             lines.line("map", map.atNanos(), map.atNanos(), List.of(map.source(), map.tiles()));
         }

@@ -27,6 +27,12 @@ final class VerdictJson {
             json.writeStringField("seed", run.seed().toString());
             json.writeStringField("replay", run.replay());
             json.writeStringField("backend", run.backend());
+            json.writeArrayFieldStart("features");
+            for (String feature : run.features()) {
+                json.writeString(feature);
+            }
+            json.writeEndArray();
+            json.writeStringField("startedAt", run.startedAt().toString());
             json.writeNumberField("workloadMs", (run.endNanos() - run.startNanos()) / NANOS_PER_MS);
             json.writeNumberField("mapLooks", run.mapLooks());
             writeVerdicts(json, run.judgement());

@@ -168,6 +168,7 @@ public final class Mutations {
                         List.of(mutation.option()),
                         Optional.empty(),
                         /* tlsRollout= */ false,
+                        /* allFeatures= */ false,
                         Topology.ONE_REGION);
         Judgement judgement = new VerifyRun(options, line -> log.accept("  " + line)).run();
         return judgement.verdicts().entrySet().stream()

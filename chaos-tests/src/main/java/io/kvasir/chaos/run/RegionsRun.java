@@ -190,6 +190,7 @@ final class RegionsRun {
                 options.seed(),
                 options.replay(Optional.empty()),
                 first.cluster().backend().name(),
+                options.features(),
                 start,
                 end,
                 judgement,

@@ -8,6 +8,7 @@ import io.kvasir.cli.local.LocalLayout;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.testkit.Seed;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ import java.util.Optional;
 /// @param work the data directory of a local cluster
 /// @param upgradeFrom the distribution that a local cluster starts on; empty for this build
 /// @param tlsRollout whether a local cluster switches TLS on and rotates its authority
+/// @param allFeatures whether a local cluster runs with [AllFeatures]
 public record VerifyOptions(
         double minutes,
         Seed seed,
@@ -36,6 +38,7 @@ public record VerifyOptions(
         List<String> unsafe,
         Optional<Path> upgradeFrom,
         boolean tlsRollout,
+        boolean allFeatures,
         Topology topology) {
     private static final int TABLES = 4;
     private static final int TRANSACTION_CLIENTS = 2;
@@ -73,6 +76,16 @@ public record VerifyOptions(
                     "regions and stretched cannot be combined with --cluster, --upgrade-from,"
                             + " --tls-rollout or --backend containers");
         }
+        if (allFeatures
+                && (!given.isEmpty()
+                        || upgradeFrom.isPresent()
+                        || tlsRollout
+                        || topology.hasRegions()
+                        || backend == BackendKind.CONTAINERS)) {
+            throw new InvalidArgumentException(
+                    "all-features cannot be combined with --cluster, --upgrade-from,"
+                            + " --tls-rollout, --regions, --stretched or --backend containers");
+        }
         if (topology.stretched() && (backend != BackendKind.NAMESPACES || nodes != NODES_MIN)) {
             throw new InvalidArgumentException(
                     "stretched requires --nodes 3 and --backend namespaces, which needs root");
@@ -83,6 +96,33 @@ public record VerifyOptions(
         String prefix = "verify-" + Long.toHexString(seed.fork("tables").value()) + "-";
         return new WorkloadPlan(
                 seed, prefix, TABLES, clients, TRANSACTION_CLIENTS, operationsPerSecond, items);
+    }
+
+    /// The optional features that the run uses, for its report.
+    List<String> features() {
+        if (topology.clusters() > 1) {
+            return List.of("multi-active global tables");
+        }
+        List<String> used = new ArrayList<>(List.of("transactions", "throughput limits", "caches"));
+        if (upgradeFrom.isEmpty()) {
+            used.addAll(List.of("TTL", "secondary indexes", "streams"));
+        }
+        if (given.isEmpty()) {
+            used.addAll(List.of("DynamoDB endpoint", "PartiQL"));
+        }
+        if (given.isEmpty() && unsafe.isEmpty()) {
+            used.addAll(List.of("backups", "point-in-time recovery"));
+        }
+        if (topology.stretched()) {
+            used.add("stretched cluster");
+        }
+        if (tlsRollout) {
+            used.add("TLS");
+        }
+        if (allFeatures) {
+            used.addAll(AllFeatures.NAMES);
+        }
+        return used;
     }
 
     OwnCluster createCluster(Path folder, LocalLayout layout) {
@@ -111,6 +151,7 @@ public record VerifyOptions(
             command.append(" --nodes ").append(nodes).append(topology.flags());
             upgradeFrom.ifPresent(folder -> command.append(" --upgrade-from ").append(folder));
             command.append(tlsRollout ? " --tls-rollout" : "");
+            command.append(allFeatures ? " --all-features" : "");
         } else {
             command.append(" --cluster ").append(String.join(",", given));
         }

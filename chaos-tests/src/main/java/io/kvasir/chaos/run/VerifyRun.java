@@ -8,6 +8,8 @@ import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.fault.TlsRollout;
 import io.kvasir.chaos.fault.Upgrade;
+import io.kvasir.chaos.judge.Failover;
+import io.kvasir.chaos.judge.InterimJudge;
 import io.kvasir.chaos.judge.Judge;
 import io.kvasir.chaos.judge.Judgement;
 import io.kvasir.chaos.report.ReportFiles;
@@ -22,18 +24,28 @@ import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
+import io.kvasir.testkit.history.FinalItem;
 import io.kvasir.testkit.history.History;
+import io.kvasir.testkit.history.ReplicaChecksum;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /// One run: a workload under faults, then healing, a final read of all data, and the checks.
 public final class VerifyRun {
     static final String VERSION = "Kvasir " + ProcessRecord.VERSION;
     private static final int CONTROL_PLANES = 3;
     private static final int ROUTERS = 2;
+    private static final Duration INTERIM_INTERVAL = Duration.ofMinutes(1);
 
     /// The time allowed from healing the last fault until the cluster is fully healthy.
     static final long WHOLE_MILLIS_MAX = 120_000;
@@ -42,6 +54,7 @@ public final class VerifyRun {
     private final Consumer<String> log;
     private final Recorder recorder = new Recorder();
     private final Connections connections = new Connections();
+    private Optional<AllFeatures> features = Optional.empty();
 
     /// @param log receives progress messages
     public VerifyRun(VerifyOptions options, Consumer<String> log) {
@@ -65,9 +78,14 @@ public final class VerifyRun {
             if (options.topology().stretched()) {
                 cluster.stretch(Topology.REGIONS, options.topology().delay());
             }
+            if (options.allFeatures()) {
+                features = Optional.of(new AllFeatures(cluster, connections, options.work()));
+            }
             cluster.start();
             return against(
                     cluster.endpoints(), cluster.controlPlaneAddresses(), Optional.of(cluster));
+        } finally {
+            features.ifPresent(AllFeatures::close);
         }
     }
 
@@ -99,6 +117,7 @@ public final class VerifyRun {
                                 recorder)) {
             requireHealthy(watch);
             workload.prepare(options.upgradeFrom().isEmpty());
+            features.ifPresent(all -> workload.prepareAllFeatures(all.tenant(), all::scrapeNext));
             return new Running(watch, copies, workload, cluster).judged();
         }
     }
@@ -111,6 +130,8 @@ public final class VerifyRun {
         private final Optional<OwnCluster> cluster;
         private final Optional<FaultDriver> driver;
         private final Optional<Upgrade> upgrade;
+        private final InterimJudge interim = new InterimJudge();
+        private final long start = System.nanoTime();
 
         Running(
                 ClusterWatch watch,
@@ -136,11 +157,22 @@ public final class VerifyRun {
         }
 
         Judgement judged() throws Exception {
+            try {
+                work();
+                return finish();
+            } catch (RuntimeException e) {
+                LoggerFactory.getLogger(VerifyRun.class).error("The run failed", e);
+                writeUnfinished(e.toString());
+                throw e;
+            }
+        }
+
+        private void work() throws Exception {
             driver.ifPresent(faults ->
                     faults.notRun()
                             .forEach((kind, reason) -> log.accept(kind + " not run: " + reason)));
-            long start = System.nanoTime();
-            log.accept("the workload begins, seed " + options.seed());
+            log.accept("features: " + String.join(", ", options.features()));
+            log.accept("the workload begins at " + Instant.now() + ", seed " + options.seed());
             workload.start();
             if (upgrade.isPresent()) {
                 upgrade.get().run();
@@ -158,28 +190,66 @@ public final class VerifyRun {
                         .run();
             }
             long until = System.nanoTime() + options.durationNanos();
-            if (driver.isPresent()) {
-                driver.get().run(until);
+            long checked = System.nanoTime();
+            while (driver.isPresent() && driver.get().runOne(until)) {
+                if (faults().getLast().kind().isTimed()) {
+                    log.accept(Failover.describe(recorder.probes(), faults().getLast()));
+                }
+                if (System.nanoTime() - checked > INTERIM_INTERVAL.toNanos()) {
+                    checkSoFar(Optional.empty());
+                    checked = System.nanoTime();
+                }
             }
-            long left = until - System.nanoTime();
-            if (left > 0) {
-                Thread.sleep(java.time.Duration.ofNanos(left));
+            TimeUnit.NANOSECONDS.sleep(until - System.nanoTime());
+        }
+
+        /// Reports new violations, and saves the history and the cluster's current status for them.
+        private void checkSoFar(Optional<String> lacks) throws IOException {
+            log.accept(workload.progress());
+            History settled = interim.settled(recorder.operations(), System.nanoTime());
+            Judgement found = interim.judge(evidence(settled, lacks, Map.of()));
+            if (!found.passes()) {
+                writeUnfinished("the run has not finished");
             }
+            for (var each : found.verdicts().entrySet()) {
+                log.accept(Judgement.line(each.getKey(), each.getValue()));
+                recorder.firstDifference(each.getKey())
+                        .ifPresent(time -> log.accept("  first seen at " + time));
+                Judgement.parts(each.getValue()).forEach(part -> log.accept("  " + part));
+                Files.writeString(
+                        options.report().resolve("status-" + each.getKey() + ".txt"),
+                        Instant.now() + "\n" + watch.last().map(Object::toString).orElse(""));
+            }
+        }
+
+        private void writeUnfinished(String reason) throws IOException {
+            ReportFiles.write(
+                    options.report(),
+                    summary(System.nanoTime(), interim.unfinished(reason)),
+                    history(List.of(), List.of()),
+                    recorder);
+        }
+
+        private Judgement finish() throws Exception {
             log.accept("workload finished; waiting for the cluster to recover");
             workload.stop();
             long end = System.nanoTime();
             Optional<String> lacks = healed();
+            checkSoFar(lacks);
             Workload.LastReading read = workload.readAll(lacks.isEmpty());
             ReplicaCopies.Compared replicas = copies.atRest();
             // The earlier build's clients use plain text.
             if (upgrade.isPresent() && !options.tlsRollout()) {
                 upgrade.get().letEarlierClientsWork();
             }
+            if (features.isPresent()) {
+                features.get().check(recorder);
+            }
             log.accept("final reads finished; running the checkers");
             Judge.Evidence evidence = evidence(read, replicas, lacks);
             Judgement judgement = Judge.judge(evidence);
             ReportFiles.write(
-                    options.report(), summary(start, end, judgement), evidence.history(), recorder);
+                    options.report(), summary(end, judgement), evidence.history(), recorder);
             if (cluster.isEmpty()) {
                 workload.removeTables();
             }
@@ -207,13 +277,11 @@ public final class VerifyRun {
                         "replica-equality",
                         "not all replicas were seen at one index: " + replicas.unlevel());
             }
-            History history =
-                    new History(
-                            recorder.operations(),
-                            read.items(),
-                            watch.observations(),
-                            replicas.checksums(),
-                            recorder.transactions());
+            return evidence(history(read.items(), replicas.checksums()), lacks, unread);
+        }
+
+        private Judge.Evidence evidence(
+                History history, Optional<String> lacks, Map<String, String> unread) {
             return new Judge.Evidence(
                     history,
                     recorder,
@@ -224,11 +292,20 @@ public final class VerifyRun {
                     unread);
         }
 
+        private History history(List<FinalItem> items, List<ReplicaChecksum> checksums) {
+            return new History(
+                    recorder.operations(),
+                    items,
+                    watch.observations(),
+                    checksums,
+                    recorder.transactions());
+        }
+
         private List<FaultRecord> faults() {
             return driver.map(FaultDriver::records).orElse(List.of());
         }
 
-        private RunSummary summary(long start, long end, Judgement judgement) {
+        private RunSummary summary(long end, Judgement judgement) {
             SequencedMap<FaultKind, String> notRun =
                     driver.map(FaultDriver::notRun).orElse(new LinkedHashMap<>());
             return new RunSummary(
@@ -236,6 +313,7 @@ public final class VerifyRun {
                     options.seed(),
                     options.replay(Optional.empty()),
                     cluster.map(own -> own.backend().name()).orElse("a given cluster"),
+                    options.features(),
                     start,
                     end,
                     judgement,

@@ -4,6 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.transport.Credentials;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
@@ -13,10 +14,12 @@ import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Connections implements Network, AutoCloseable {
     private final List<Switchable<?>> clients = new ArrayList<>();
     private @Nullable Tls tls;
+    private Optional<Credentials> user = Optional.empty();
 
     /// @param files the source of `router`
     record Tls(
@@ -36,16 +40,19 @@ public final class Connections implements Network, AutoCloseable {
 
     /// A Java client of routers.
     public Switchable<KvasirClient> client(KvasirClient.Builder builder) {
+        KvasirClient.Builder named =
+                user.map(key -> builder.credentials(key.accessKeyId(), key.secret()))
+                        .orElse(builder);
         return add(
-                builder.build(),
-                secure -> builder.tls(secure.files().authority().orElseThrow()).build(),
+                named::build,
+                secure -> named.tls(secure.files().authority().orElseThrow()).build(),
                 KvasirClient::close);
     }
 
     /// A Java client in direct mode. With TLS, it gets the map from the control planes.
     public Switchable<KvasirClient> directClient(KvasirClient.Builder builder) {
         return add(
-                builder.direct().build(),
+                builder.direct()::build,
                 secure ->
                         withTls(builder.direct().endpoints(secure.controlPlanes()), secure.files()),
                 KvasirClient::close);
@@ -59,7 +66,7 @@ public final class Connections implements Network, AutoCloseable {
 
     public Switchable<Http> http(HttpClient.Builder builder) {
         return add(
-                new Http(builder.build(), "http"),
+                () -> new Http(builder.build(), "http"),
                 secure -> new Http(builder.sslContext(trusting(secure.router())).build(), "https"),
                 http -> http.client().shutdownNow());
     }
@@ -88,7 +95,7 @@ public final class Connections implements Network, AutoCloseable {
         Function<Tls, TlsMaterial> material = role == Role.MEMBER ? Tls::member : Tls::router;
         return new SwitchableChannel(
                 add(
-                        builder.apply(TlsMaterial.PLAIN_TEXT).build(),
+                        () -> builder.apply(TlsMaterial.PLAIN_TEXT).build(),
                         secure -> builder.apply(material.apply(secure).memberCredentials()).build(),
                         ManagedChannel::shutdown));
     }
@@ -104,15 +111,22 @@ public final class Connections implements Network, AutoCloseable {
     }
 
     private synchronized <T> Switchable<T> add(
-            T plain, Function<Tls, T> secure, Consumer<T> closer) {
-        Switchable<T> client = new Switchable<>(plain, secure, closer);
-        if (tls == null) {
-            clients.add(client);
-        } else {
-            client.useTls(tls);
-            client.closePlain();
+            Supplier<T> plain, Function<Tls, T> secure, Consumer<T> closer) {
+        if (tls != null) {
+            return new Switchable<>(secure.apply(tls), secure, closer);
         }
+        Switchable<T> client = new Switchable<>(plain.get(), secure, closer);
+        clients.add(client);
         return client;
+    }
+
+    /// Makes later clients of routers authenticate as this user. Requires TLS.
+    public void authenticate(Credentials key) {
+        user = Optional.of(key);
+    }
+
+    public Optional<Credentials> user() {
+        return user;
     }
 
     /// Sends all further requests over TLS. Called at most once.

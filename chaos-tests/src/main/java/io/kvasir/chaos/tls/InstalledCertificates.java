@@ -4,6 +4,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
+import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import java.io.IOException;
@@ -18,6 +19,9 @@ import java.util.List;
 public record InstalledCertificates(Path directory) {
     /// Before and after now, so that clock faults invalidate no certificate.
     private static final Duration VALIDITY = Duration.ofDays(100);
+
+    private static final String DIRECT_CLIENT = "direct-client";
+    private static final String REPLICA_READER = "replica-reader";
 
     public TlsFiles files(String name) {
         return TlsFiles.of(
@@ -38,8 +42,24 @@ public record InstalledCertificates(Path directory) {
                 Files.writeString(directory.resolve("ca.new"), text), authorities(), ATOMIC_MOVE);
     }
 
+    /// Issues the certificates of the servers and of the run's clients.
+    public void issueAll(CertificateAuthority issuer, List<ServerProcess> servers)
+            throws IOException {
+        install(issuer, DIRECT_CLIENT, Role.ROUTER, List.of());
+        install(issuer, REPLICA_READER, Role.MEMBER, List.of());
+        for (ServerProcess server : servers) {
+            Role role = server.role() == ServerProcess.Role.ROUTER ? Role.ROUTER : Role.MEMBER;
+            install(issuer, server.name(), role, List.of(server.host()));
+        }
+    }
+
+    /// Switches the run's clients to TLS.
+    public void secure(Connections clients, List<String> controlPlanes) {
+        clients.useTls(files(DIRECT_CLIENT), files(REPLICA_READER), controlPlanes);
+    }
+
     /// Issues a certificate, which replaces an earlier one of the same name.
-    public void install(CertificateAuthority issuer, String name, Role role, List<String> hosts)
+    private void install(CertificateAuthority issuer, String name, Role role, List<String> hosts)
             throws IOException {
         Instant now = Instant.now();
         IssuedCertificate issued =

@@ -38,7 +38,7 @@ final class BackupClient implements AutoCloseable {
     private final CountDownLatch finishing = new CountDownLatch(1);
     private final Thread thread = Thread.ofVirtual().name("workload-backups").unstarted(this::run);
     private int round;
-    private String waitingFor = "";
+    private volatile String waitingFor = "";
 
     BackupClient(
             List<String> tables,
@@ -91,6 +91,10 @@ final class BackupClient implements AutoCloseable {
         } catch (RuntimeException e) {
             violated(waitingFor + ": " + e);
         }
+    }
+
+    String waitingFor() {
+        return waitingFor;
     }
 
     private String checker() {

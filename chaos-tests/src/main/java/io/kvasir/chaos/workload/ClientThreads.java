@@ -2,6 +2,7 @@ package io.kvasir.chaos.workload;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The threads of a workload's clients, which repeat their steps with random pauses.
 final class ClientThreads implements AutoCloseable {
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
+
     private final long pauseNanosMean;
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicReference<@Nullable Throwable> bug = new AtomicReference<>();
@@ -43,8 +46,16 @@ final class ClientThreads implements AutoCloseable {
     void stop() throws InterruptedException {
         stopping = true;
         for (Thread thread : threads) {
-            thread.join();
+            if (!thread.join(STOP_TIMEOUT)) {
+                throw new IllegalStateException(
+                        thread.getName() + " hangs at " + Arrays.toString(thread.getStackTrace()));
+            }
         }
+        requireRunning();
+    }
+
+    /// @throws IllegalStateException if a client failed for a reason unrelated to the cluster
+    void requireRunning() {
         Throwable failed = bug.get();
         if (failed != null) {
             throw new IllegalStateException("a client of the workload failed", failed);

@@ -4,6 +4,7 @@ import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.Switchable;
+import io.kvasir.client.transport.Credentials;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.ListValue;
 import io.kvasir.model.item.AttributeValue.MapValue;
@@ -23,12 +24,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+import software.amazon.awssdk.http.auth.spi.signer.SignRequest;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
 /// A minimal client for the routers' DynamoDB endpoints. Each request is sent once, to the router
 /// that responded last. An INTERNAL error looks like any other unknown outcome here; only the
 /// server's log distinguishes them.
 final class DynamoDbCaller implements AutoCloseable {
-    /// A local cluster requires credentials but accepts any; see `dynamodb-credentials`.
+    /// A cluster without users requires credentials but accepts any; see `dynamodb-credentials`.
     private static final String SIGNED =
             "AWS4-HMAC-SHA256 Credential=any/20260101/us-east-1/dynamodb/aws4_request,"
                     + " SignedHeaders=host, Signature=any";
@@ -39,10 +46,20 @@ final class DynamoDbCaller implements AutoCloseable {
     private final List<String> endpoints;
     private final Duration timeout;
     private final Switchable<Connections.Http> http;
+    private final Optional<Credentials> user;
     private int at;
 
     /// @param endpoints `host:port` of routers
     DynamoDbCaller(List<String> endpoints, Connections connections, Duration timeout) {
+        this(endpoints, connections, timeout, connections.user());
+    }
+
+    DynamoDbCaller(
+            List<String> endpoints,
+            Connections connections,
+            Duration timeout,
+            Optional<Credentials> user) {
+        this.user = user;
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
         this.http =
@@ -132,18 +149,19 @@ final class DynamoDbCaller implements AutoCloseable {
 
     private Answer send(String target, String body) {
         Connections.Http current = http.get();
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(current.scheme() + "://" + endpoints.get(at)))
+        URI uri = URI.create(current.scheme() + "://" + endpoints.get(at) + "/");
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(uri)
                         .timeout(timeout)
                         .header("Content-Type", "application/x-amz-json-1.0")
                         .header("Authorization", SIGNED)
                         .header("X-Amz-Date", "20260101T000000Z")
                         .header("X-Amz-Target", target)
-                        .POST(HttpRequest.BodyPublishers.ofString(body))
-                        .build();
+                        .POST(HttpRequest.BodyPublishers.ofString(body));
+        user.ifPresent(key -> sign(request, uri, body, key));
         try {
             HttpResponse<String> reply =
-                    current.client().send(request, HttpResponse.BodyHandlers.ofString());
+                    current.client().send(request.build(), HttpResponse.BodyHandlers.ofString());
             MapValue told = (MapValue) JsonItems.readValue(reply.body());
             return reply.statusCode() == DONE
                     ? new Answer.Done(told)
@@ -159,6 +177,24 @@ final class DynamoDbCaller implements AutoCloseable {
             Thread.currentThread().interrupt();
             return failed(e, /* unknown= */ true);
         }
+    }
+
+    private static void sign(HttpRequest.Builder request, URI uri, String body, Credentials key) {
+        var unsigned =
+                SignRequest.builder(AwsCredentialsIdentity.create(key.accessKeyId(), key.secret()))
+                        .request(
+                                SdkHttpRequest.builder()
+                                        .method(SdkHttpMethod.POST)
+                                        .uri(uri)
+                                        .build())
+                        .payload(ContentStreamProvider.fromUtf8String(body))
+                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "dynamodb")
+                        .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1")
+                        .build();
+        // The HTTP client sets the host itself.
+        AwsV4HttpSigner.create().sign(unsigned).request().toBuilder()
+                .removeHeader("Host")
+                .forEachHeader((name, values) -> request.setHeader(name, values.getFirst()));
     }
 
     /// Sends the next request to another router, if there is one.

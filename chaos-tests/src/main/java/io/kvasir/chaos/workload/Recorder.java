@@ -5,9 +5,13 @@ import io.kvasir.testkit.history.Action;
 import io.kvasir.testkit.history.ListTransaction;
 import io.kvasir.testkit.history.Operation;
 import io.kvasir.testkit.history.Result;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -24,6 +28,8 @@ public final class Recorder {
     private final List<Probe> probes = new ArrayList<>();
     private final List<ExpiryRead> expiryReads = new ArrayList<>();
     private final SequencedMap<String, Compared> compared = new LinkedHashMap<>();
+
+    private final Map<String, Instant> firstDifferences = new HashMap<>();
 
     /// A completed operation, for the timeline.
     ///
@@ -155,6 +161,9 @@ public final class Recorder {
 
     /// Call with zero readings first, so that a checker that never gets any is noticed.
     public synchronized void compared(String checker, long readings, List<String> wrong) {
+        if (!wrong.isEmpty()) {
+            firstDifferences.putIfAbsent(checker, Instant.now());
+        }
         compared.merge(checker, new Compared(readings, wrong), Compared::with);
     }
 
@@ -189,6 +198,11 @@ public final class Recorder {
 
     public synchronized List<ExpiryRead> expiryReads() {
         return List.copyOf(expiryReads);
+    }
+
+    /// When each checker first recorded a difference, by the clock of the servers' logs.
+    public synchronized Optional<Instant> firstDifference(String checker) {
+        return Optional.ofNullable(firstDifferences.get(checker));
     }
 
     /// Keyed by checker name.

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /// A client that follows, through several access paths at once, the streams of tables that other
@@ -29,6 +30,7 @@ final class StreamClient implements Step {
     private final RandomGenerator random;
     private final Recorder recorder;
     private final List<Follower> followers = new ArrayList<>();
+    private final Map<String, Map<String, List<Heard>>> finalChanges = new LinkedHashMap<>();
 
     /// A digest of one change that a reader received.
     record Heard(BigInteger sequence, int content) {
@@ -130,6 +132,7 @@ final class StreamClient implements Step {
                 }
                 if (wrong.isEmpty() || isLast || !order.wrong().isEmpty()) {
                     recorder.compared(StreamOrder.CHECKER, order.changes(), wrong);
+                    finalChanges.put(table, heard);
                     return true;
                 }
             } catch (NotTold e) {
@@ -146,6 +149,11 @@ final class StreamClient implements Step {
             }
             Thread.sleep(PAUSE);
         }
+    }
+
+    /// The changes of each item of a table; empty unless [#readAll] has read its stream.
+    Optional<Map<String, List<Heard>>> finalChanges(String table) {
+        return Optional.ofNullable(finalChanges.get(table));
     }
 
     private static List<Item> items(String table, KvasirClient client) {

@@ -99,7 +99,7 @@ final class TableClient implements Step {
         return prefix + names;
     }
 
-    private static String creating() {
+    static String creating() {
         return """
         ,"BillingMode":"PAY_PER_REQUEST",
         "AttributeDefinitions":[{"AttributeName":"k","AttributeType":"S"}],

@@ -3,7 +3,9 @@ package io.kvasir.chaos.workload;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.Switchable;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableAlreadyExistsException;
+import io.kvasir.client.transport.Credentials;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
@@ -29,6 +31,7 @@ public final class Workload implements AutoCloseable {
 
     private static final Duration FINAL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration UNHEALTHY_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration MONITOR_PAUSE = Duration.ofSeconds(2);
     private static final int KEYS_PER_TABLE = 8;
     private static final int OTHER_CLIENTS = 8;
 
@@ -60,6 +63,8 @@ public final class Workload implements AutoCloseable {
     private final SizeReader sizes;
     private final CacheClients cached;
     private Optional<StreamClient> streams = Optional.empty();
+    private Optional<GroupClient> group = Optional.empty();
+    private final List<Step> optionalSteps = new ArrayList<>();
     private boolean isLatest;
 
     /// @param endpoints the routers' gRPC addresses
@@ -184,6 +189,50 @@ public final class Workload implements AutoCloseable {
         dataSet.load();
     }
 
+    /// Adds the clients of policies, queues, consumer groups and monitoring. Called after
+    /// [#prepare].
+    public void prepareAllFeatures(Credentials tenant, Runnable scrapeMetrics) {
+        DynamoDbCaller caller =
+                new DynamoDbCaller(dynamoDbEndpoints, connections, TIMEOUT, Optional.of(tenant));
+        callers.add(caller);
+        AccessClient access =
+                new AccessClient(plan.prefix() + "access", caller, random("access"), recorder);
+        try (var admin = new DynamoDbCaller(dynamoDbEndpoints, connections, FINAL_TIMEOUT)) {
+            access.open(admin);
+        }
+        QueueClient queue = new QueueClient(plan.prefix() + "queue", client.get(), recorder);
+        queue.open();
+        RandomGenerator writes = random("queue writes");
+        RandomGenerator reads = random("queue reads");
+        optionalSteps.addAll(
+                List.<Step>of(access, () -> queue.write(writes), () -> queue.read(reads)));
+        optionalSteps.add(() -> monitor(scrapeMetrics));
+        group = Optional.of(new GroupClient(tables.getFirst(), client.get(), recorder));
+        optionalSteps.addAll(group.get().steps());
+    }
+
+    private void monitor(Runnable scrapeMetrics) throws InterruptedException {
+        scrapeMetrics.run();
+        try {
+            var _ = client.get().admin().health();
+        } catch (KvasirException e) {
+            recorder.failed("health", e.code(), e.reason());
+        }
+        Thread.sleep(MONITOR_PAUSE);
+    }
+
+    /// A line for the log.
+    ///
+    /// @throws IllegalStateException if a client failed for a reason unrelated to the cluster
+    public String progress() {
+        threads.requireRunning();
+        return "%d operations, %d partitions; backups are at: %.200s"
+                .formatted(
+                        recorder.events().size(),
+                        core.map().partitions().size(),
+                        backups.waitingFor());
+    }
+
     private StreamClient streamClient(List<String> streamed) {
         RandomGenerator own = random("streams");
         List<StreamAccessPath> readers = new ArrayList<>();
@@ -266,6 +315,9 @@ public final class Workload implements AutoCloseable {
         }
         streams.ifPresent(
                 readers -> threads.start("streams", seed.random("stream pauses"), readers));
+        for (int i = 0; i < optionalSteps.size(); i++) {
+            threads.start("feature-" + i, seed.random("feature pauses " + i), optionalSteps.get(i));
+        }
     }
 
     /// Starts backing up and restoring the bank. All routers must have an archive.
@@ -370,6 +422,10 @@ public final class Workload implements AutoCloseable {
         if (streams.isPresent() && !streams.get().readAll(client.get())) {
             unread.put(StreamOrder.CHECKER, "not all streams could be read at the end");
         }
+        var changes = streams.flatMap(readers -> readers.finalChanges(tables.getFirst()));
+        if (group.isPresent() && changes.isPresent()) {
+            group.get().finish(changes.get());
+        }
         List<String> counted = new ArrayList<>(tables);
         counted.addAll(List.of(collectionTable(), dataTable()));
         for (String table : counted) {
@@ -412,6 +468,7 @@ public final class Workload implements AutoCloseable {
     @Override
     public void close() {
         threads.close();
+        group.ifPresent(GroupClient::close);
         paths.forEach(AccessPath::close);
         callers.forEach(DynamoDbCaller::close);
         backups.close();

@@ -17,7 +17,8 @@ class FaultKindTest {
                         FaultKind.PAUSE_MAJORITY,
                         FaultKind.PAUSE_CONTROL_LEADER,
                         FaultKind.PAUSE_ROUTER);
-        assertThat(FaultKind.parse("all")).containsExactlyElementsOf(FaultKind.choice());
+        assertThat(FaultKind.parse("all")).noneMatch(FaultKind::isTimed);
+        assertThat(FaultKind.parse("all,timed")).hasSameElementsAs(FaultKind.choice());
         assertThat(FaultKind.parse("none")).isEmpty();
     }
 

@@ -99,6 +99,15 @@ class ServiceTest {
                 .isInstanceOf(Verdict.Violated.class);
     }
 
+    @Test
+    void failoverMustEndWhileTheFaultLasts() {
+        List<FaultRecord> kill = List.of(fault(FaultKind.TIMED_KILL, 20, 50));
+        assertThat(Failover.check(outage(20, 26), kill)).isEqualTo(new Verdict.Holds(1));
+        assertThat(Failover.check(outage(36, 50), kill).holds()).isTrue();
+        assertThat(Failover.check(outage(20, 32), kill).holds()).isFalse();
+        assertThat(Failover.check(outage(21, 40), kill).holds()).isFalse();
+    }
+
     private static Verdict judged(List<Probe> probes, FaultRecord... faults) {
         return Service.check(probes, List.of(faults));
     }

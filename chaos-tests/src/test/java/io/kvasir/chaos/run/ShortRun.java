@@ -39,6 +39,7 @@ record ShortRun(Seed seed, Path report) {
                         List.of(),
                         Optional.empty(),
                         /* tlsRollout= */ false,
+                        /* allFeatures= */ false,
                         Topology.ONE_REGION);
         Judgement judgement = new VerifyRun(options, told::add).run();
         assertThat(judgement.passes())

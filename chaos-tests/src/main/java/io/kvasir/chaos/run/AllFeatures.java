@@ -1,0 +1,164 @@
+package io.kvasir.chaos.run;
+
+import io.kvasir.certificates.CertificateAuthority;
+import io.kvasir.chaos.cluster.Network;
+import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.TraceCollector;
+import io.kvasir.chaos.tls.Connections;
+import io.kvasir.chaos.tls.InstalledCertificates;
+import io.kvasir.chaos.workload.Recorder;
+import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.client.transport.Credentials;
+import io.kvasir.proto.tls.TlsFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The server features that are off by default, and the checks of their output.
+final class AllFeatures implements AutoCloseable {
+    static final List<String> NAMES =
+            List.of(
+                    "TLS",
+                    "users",
+                    "IAM and resource policies",
+                    "audit log",
+                    "tracing",
+                    "metrics and health checks",
+                    "encrypted backups",
+                    "consumer groups",
+                    "queue-like tables");
+
+    private static final int SECRET_BYTES = 32;
+    private static final String USERS =
+            """
+            {"users": {
+              "verify": {
+                "keys": [{"id": "verify", "secret": "ADMIN_SECRET"}],
+                "policies": {"all": {"Statement": {"Effect": "Allow", "Action": "*",
+                  "Resource": ["*", "arn:aws:dynamodb:*:*:table/kvasir.*"]}}}},
+              "tenant": {
+                "keys": [{"id": "tenant", "secret": "TENANT_SECRET"}],
+                "policies": {"own": {"Statement": {"Effect": "Allow", "Action": "dynamodb:*",
+                  "Resource": "*",
+                  "Condition": {"ForAllValues:StringEquals": {"dynamodb:LeadingKeys": "own"}}}}}}}}
+            """;
+
+    private final Credentials admin = new Credentials("verify", secret());
+    private final Credentials tenant = new Credentials("tenant", secret());
+    private final OwnCluster cluster;
+    private final TraceCollector traces;
+    private int scrapes;
+
+    /// Configures the servers and the clients, before any of them starts.
+    AllFeatures(OwnCluster cluster, Connections clients, Path work) throws IOException {
+        this.cluster = cluster;
+        Path directory = Files.createTempDirectory(work.toAbsolutePath(), "secrets");
+        requireTls(clients, directory);
+        Path users =
+                Files.writeString(
+                        directory.resolve("users.json"),
+                        USERS.replace("ADMIN_SECRET", admin.secret())
+                                .replace("TENANT_SECRET", tenant.secret()));
+        clients.authenticate(admin);
+        Path key = Files.writeString(directory.resolve("archive.key"), secret());
+        cluster.archive().attach(cluster.routers(), "?key-file=" + key);
+        traces =
+                new TraceCollector(
+                        cluster.backend()
+                                .network()
+                                .map(Network::clientsAddress)
+                                .orElse("127.0.0.1"));
+        cluster.nodes().forEach(node -> node.change("tracing-endpoint", traces.url()));
+        for (ServerProcess controlPlane : cluster.controlPlanes()) {
+            controlPlane.change("users", users);
+            controlPlane.change("enforce-capacity", "all");
+        }
+        for (ServerProcess router : cluster.routers()) {
+            router.change("users", users);
+            router.change("audit", "all");
+            router.change("audit-file", auditFile(router));
+            router.change("tracing-endpoint", traces.url());
+            router.change("tracing-sample-one-in", "20");
+        }
+    }
+
+    private static String secret() {
+        byte[] bytes = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    private void requireTls(Connections clients, Path directory) throws IOException {
+        CertificateAuthority authority = CertificateAuthority.create(directory.resolve("ca"));
+        InstalledCertificates installed = new InstalledCertificates(directory);
+        installed.trust(authority);
+        installed.issueAll(authority, cluster.all());
+        for (ServerProcess server : cluster.all()) {
+            TlsFiles files = installed.files(server.name());
+            server.requireTls(
+                    files.certificate().orElseThrow(),
+                    files.key().orElseThrow(),
+                    installed.authorities());
+        }
+        installed.secure(clients, cluster.controlPlaneAddresses());
+    }
+
+    private static Path auditFile(ServerProcess router) {
+        return router.log().resolveSibling("audit.jsonl");
+    }
+
+    /// A user who may access only the items with the partition key `own`.
+    Credentials tenant() {
+        return tenant;
+    }
+
+    /// Scrapes the metrics of one server after the other, so that gauges meet closing replicas.
+    void scrapeNext() {
+        try {
+            var _ =
+                    cluster.all()
+                            .get(scrapes++ % cluster.all().size())
+                            .metric("process_uptime_seconds");
+        } catch (UncheckedIOException e) {
+            // The server is down or cut off.
+        }
+    }
+
+    /// Crashes lose spans and audit lines, so neither is checked for completeness.
+    void check(Recorder recorder) throws IOException {
+        recorder.compared("traces", traces.commits(), List.of());
+        Set<String> missing = new TreeSet<>(List.of("administration", "denial", "write", "read"));
+        for (ServerProcess router : cluster.routers()) {
+            try (Stream<String> lines = Files.lines(auditFile(router))) {
+                long leaks = 0;
+                long count = 0;
+                for (var each = lines.iterator(); each.hasNext(); count++) {
+                    String line = each.next();
+                    missing.removeIf(kind -> line.contains("\"audit\":\"" + kind));
+                    leaks +=
+                            line.contains(admin.secret()) || line.contains(tenant.secret()) ? 1 : 0;
+                }
+                recorder.compared(
+                        "audit-log",
+                        count,
+                        leaks == 0 ? List.of() : List.of(router.name() + " logged a secret"));
+            }
+        }
+        recorder.compared(
+                "audit-log",
+                0,
+                missing.stream().map(kind -> "no line of the kind " + kind).toList());
+    }
+
+    @Override
+    public void close() {
+        traces.close();
+    }
+}

@@ -1,0 +1,58 @@
+package io.kvasir.chaos.workload;
+
+import io.kvasir.chaos.workload.DynamoDbCaller.Answer;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// A client whose user may access only the key `own`, in a table whose resource policy denies
+/// deletes. Faults may fail its requests, but never change what it is allowed to do.
+record AccessClient(String table, DynamoDbCaller tenant, RandomGenerator random, Recorder recorder)
+        implements Step {
+    private static final String CHECKER = "access-control";
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final List<String> OPERATIONS = List.of("GetItem", "PutItem", "DeleteItem");
+
+    /// Creates the table. Called before the first fault.
+    void open(DynamoDbCaller admin) {
+        recorder.compared(CHECKER, 0, List.of());
+        String policy =
+                """
+                {"Version":"2012-10-17","Statement":[{"Effect":"Deny","Principal":"*",\
+                "Action":"dynamodb:DeleteItem","Resource":"*"}]}\
+                """;
+        String request =
+                "{\"TableName\":\"%s\",\"ResourcePolicy\":\"%s\"%s}"
+                        .formatted(table, policy.replace("\"", "\\\""), TableClient.creating());
+        if (admin.call("CreateTable", request) instanceof Answer.Failed failed) {
+            throw new IllegalStateException("cannot create " + table + ": " + failed);
+        }
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        String operation = OPERATIONS.get(random.nextInt(OPERATIONS.size()));
+        ItemPlace place = new ItemPlace(table, random.nextBoolean() ? "own" : "foreign");
+        boolean allowed = place.key().equals("own") && !operation.equals("DeleteItem");
+        String request =
+                "{\"TableName\":\"%s\",\"%s\":%s}"
+                        .formatted(
+                                table,
+                                operation.equals("PutItem") ? "Item" : "Key",
+                                DynamoDbCaller.json(place.keyItem()));
+        Answer answer = tenant.call(operation, request);
+        boolean denied =
+                answer instanceof Answer.Failed failed
+                        && failed.type().equals("AccessDeniedException");
+        if (denied || answer instanceof Answer.Done) {
+            recorder.compared(
+                    CHECKER,
+                    1,
+                    allowed == denied
+                            ? List.of(operation + " of " + place + " returned " + answer)
+                            : List.of());
+            tenant.changeRouter();
+        }
+        Thread.sleep(PAUSE);
+    }
+}
