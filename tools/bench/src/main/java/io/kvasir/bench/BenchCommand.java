@@ -7,6 +7,7 @@ import io.kvasir.bench.compare.ExpiryCommand;
 import io.kvasir.bench.compare.GrowthCommand;
 import io.kvasir.bench.compare.HotKeyCommand;
 import io.kvasir.bench.compare.OverloadCommand;
+import io.kvasir.bench.compare.QueueBenchmark;
 import io.kvasir.bench.compare.RecoveryBenchmark;
 import io.kvasir.bench.compare.ReplicationBenchmark;
 import io.kvasir.bench.compare.RunCommand;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
             GrowthCommand.class,
             OverloadCommand.class,
             HotKeyCommand.class,
+            QueueBenchmark.class,
             CostCommand.class,
             ExpiryCommand.class,
             BackfillCommand.class,

@@ -33,6 +33,15 @@ public final class ItemBatches {
     ///
     /// @param items the number of items, numbered from 0
     public void put(long items) throws Exception {
+        writeAll(items, number -> new BatchWrite.Put(table, item.apply(number)));
+    }
+
+    /// Deletes the first items, which must have only key attributes.
+    public void delete(long items) throws Exception {
+        writeAll(items, number -> new BatchWrite.Delete(table, item.apply(number)));
+    }
+
+    private void writeAll(long items, LongFunction<BatchWrite.Write> write) throws Exception {
         AtomicLong next = new AtomicLong();
         try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> running = new ArrayList<>();
@@ -42,7 +51,7 @@ public final class ItemBatches {
                             for (long from = next.getAndAdd(BATCH);
                                     from < items;
                                     from = next.getAndAdd(BATCH)) {
-                                put(from, Math.min(items, from + BATCH));
+                                writeBatch(from, Math.min(items, from + BATCH), write);
                             }
                         }));
             }
@@ -52,10 +61,10 @@ public final class ItemBatches {
         }
     }
 
-    private void put(long from, long to) {
+    private void writeBatch(long from, long to, LongFunction<BatchWrite.Write> write) {
         List<BatchWrite.Write> left = new ArrayList<>();
         for (long number = from; number < to; number++) {
-            left.add(new BatchWrite.Put(table, item.apply(number)));
+            left.add(write.apply(number));
         }
         long start = System.nanoTime();
         while (!left.isEmpty()) {
