@@ -42,7 +42,9 @@ public final class RequestKeyspaces {
             List<TransactAction> actions = step.getPrepare().getActionsList();
             return actions.isEmpty() ? NONE : ofKey(actions.getFirst().getOperation().getKey());
         }
-        return step.hasExecute() || step.hasBegin() ? ofKey(step.getTransaction().getHome()) : NONE;
+        return step.hasExecute() || step.hasBegin() || step.hasCommit()
+                ? ofKey(step.getTransaction().getHome())
+                : NONE;
     }
 
     private static int ofKey(ByteString key) {

@@ -43,6 +43,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -249,6 +251,49 @@ class TransactionsIT {
                     .containsExactly(Optional.of(Item.of("n", AttributeValue.of(7))));
             assertThatThrownBy(() -> client.execute(ExecuteStatement.of(Statement.of("SELEC"))))
                     .isInstanceOf(InvalidRequestException.class);
+        }
+    }
+
+    @Test
+    void contendedTransactionsAndWritesApplyExactlyOnce() throws Exception {
+        List<String> tables = IntStream.range(0, 4).mapToObj(i -> "Contended" + i).toList();
+        List<UpdateItem> adds =
+                tables.stream()
+                        .map(table ->
+                                UpdateItem.in(table, key("hot")).add("n", AttributeValue.of(1)))
+                        .toList();
+        try (KvasirClient client = client(false);
+                var callers = Executors.newVirtualThreadPerTaskExecutor()) {
+            tables.forEach(table -> client.createTable(table, KeySchema.of("id", KeyType.S)));
+            List<Callable<Integer>> calls = new ArrayList<>();
+            for (int i = 0; i < 32; i++) {
+                UpdateItem one = adds.get(i % 4);
+                TransactWrite both =
+                        TransactWrite.of().update(one).update(adds.get((i + 1 + i % 3) % 4));
+                calls.add(() -> {
+                    client.update(one);
+                    try {
+                        client.transactWrite(both);
+                        return 3;
+                    } catch (TransactionCanceledException conflict) {
+                        return 1;
+                    }
+                });
+            }
+            long added = 0;
+            for (var call : callers.invokeAll(calls)) {
+                added += call.get();
+            }
+            var gets = tables.stream().map(table -> GetItem.from(table, key("hot"))).toList();
+            long stored = 0;
+            for (var item : client.transactGet(TransactGet.of(gets)).items()) {
+                stored +=
+                        Long.parseLong(
+                                ((AttributeValue.NumberValue) item.orElseThrow().get("n"))
+                                        .value()
+                                        .toString());
+            }
+            assertThat(stored).isEqualTo(added).isGreaterThan(calls.size());
         }
     }
 

@@ -7,13 +7,17 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.KeyspaceShares;
 import io.kvasir.proto.internal.v1.KeyspaceUse;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The read and write meters of one table or global secondary index (GSI) on this node.
 ///
 /// A write pays for its GSI entries here, on the table's leader, and not when they are delivered. A
 /// GSI at its limit therefore throttles the table at once, and never falls behind because of it.
 public final class KeyspaceMeter {
+    private static final int ADMITTED_ATTEMPTS = 256;
+
     final int keyspace;
     final UnitMeter reads;
     final UnitMeter writes;
@@ -22,9 +26,10 @@ public final class KeyspaceMeter {
     private volatile String index = "";
     private volatile List<KeyspaceMeter> limitedIndexes = List.of();
 
-    /// The transaction attempt that was admitted last. Its other partitions on this node must be
-    /// admitted too, or a transaction that empties the bucket could never complete.
-    private volatile ByteString admittedAttempt = ByteString.EMPTY;
+    /// The hashes of recently admitted transaction attempts; null before the first. Their other
+    /// partitions on this node must be admitted too, or a transaction that empties the bucket could
+    /// never complete.
+    private volatile @Nullable AtomicIntegerArray admittedAttempts;
 
     KeyspaceMeter(int keyspace, LongSupplier nanos) {
         this.keyspace = keyspace;
@@ -48,9 +53,16 @@ public final class KeyspaceMeter {
 
     /// Admits an action of a transaction, or throttles it.
     public Ticket transact(ByteString attempt) {
-        Ticket ticket = Ticket.issue(writes, 2, limitedIndexes, attempt.equals(admittedAttempt));
+        AtomicIntegerArray admitted = admittedAttempts;
+        if (admitted == null) {
+            admitted = new AtomicIntegerArray(ADMITTED_ATTEMPTS);
+            admittedAttempts = admitted;
+        }
+        int hash = attempt.hashCode();
+        int slot = Math.floorMod(hash, ADMITTED_ATTEMPTS);
+        Ticket ticket = Ticket.issue(writes, 2, limitedIndexes, admitted.get(slot) == hash);
         if (ticket.isPaid()) {
-            admittedAttempt = attempt;
+            admitted.set(slot, hash);
         }
         return ticket;
     }

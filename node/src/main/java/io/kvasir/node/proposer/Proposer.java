@@ -5,13 +5,12 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.CommandOutcome;
-import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.command.LoadCommand;
-import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.ItemChanges;
+import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.log.Deletions;
 import io.kvasir.node.partition.log.Entry;
@@ -27,6 +26,7 @@ import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
+import io.kvasir.replication.log.Burst;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -69,6 +69,8 @@ public final class Proposer {
 
     private static final int LOG_OVERHEAD_BYTES = 4096;
     private static final int ROUNDS_PER_TURN_MAX = 8;
+    private static final Executor LOCK_TIMER =
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final ReplicatedLog log;
     private final LedPartition partition;
@@ -91,6 +93,8 @@ public final class Proposer {
     /// Operations that have left `arrivals`: those to evaluate again, and the one that is next.
     private final Deque<Operation> first = new ArrayDeque<>();
 
+    private final LockQueue<Operation> lockQueue = new LockQueue<>();
+    private boolean lockTimerRuns;
     private @Nullable EntryChain chain;
     private long numbersTerm;
     private long lastNumber;
@@ -101,6 +105,8 @@ public final class Proposer {
         record LeadershipChanged(Leadership leadership) implements Event {}
 
         record Resolved(InFlight inFlight, AppendResult result) implements Event {}
+
+        record LockTimer() implements Event {}
     }
 
     /// @param level supplies the cluster feature version
@@ -127,7 +133,13 @@ public final class Proposer {
     /// @param deadlineNanos on the monotonic clock; operations not evaluated by then are dropped
     /// @return completes with one outcome per command, never exceptionally
     public CompletableFuture<WriteReply> submit(List<WriteCommand> commands, long deadlineNanos) {
-        return submitted(commands, deadlineNanos)
+        return submit(commands, deadlineNanos, null);
+    }
+
+    /// @param wait null to reject writes to locked items at once
+    public CompletableFuture<WriteReply> submit(
+            List<WriteCommand> commands, long deadlineNanos, @Nullable LockWait wait) {
+        return submitted(commands, deadlineNanos, wait)
                 .thenApply(reply ->
                         new WriteReply(
                                 reply.outcomes().stream().map(WriteOutcome.class::cast).toList(),
@@ -135,15 +147,14 @@ public final class Proposer {
     }
 
     /// @return completes with the step's outcome, never exceptionally
-    public CompletableFuture<StepReply> submit(TransactionStep step, long deadlineNanos) {
-        return submitted(List.of(step), deadlineNanos)
-                .thenApply(
-                        reply -> new StepReply(reply.outcomes().getFirst(), reply.appliedIndex()));
+    public CompletableFuture<StepReply> submit(Command step, long deadlineNanos) {
+        return submit(step, deadlineNanos, null);
     }
 
-    /// @return completes with the step's outcome, never exceptionally
-    public CompletableFuture<StepReply> submit(FeedStep step, long deadlineNanos) {
-        return submitted(List.of(step), deadlineNanos)
+    /// @param wait null to reject actions on locked items at once
+    public CompletableFuture<StepReply> submit(
+            Command step, long deadlineNanos, @Nullable LockWait wait) {
+        return submitted(List.of(step), deadlineNanos, wait)
                 .thenApply(
                         reply -> new StepReply(reply.outcomes().getFirst(), reply.appliedIndex()));
     }
@@ -151,12 +162,12 @@ public final class Proposer {
     /// @return completes with one outcome per command, never exceptionally
     public CompletableFuture<List<CommandOutcome>> load(
             List<LoadCommand> commands, long deadlineNanos) {
-        return submitted(commands, deadlineNanos).thenApply(Submission.Reply::outcomes);
+        return submitted(commands, deadlineNanos, null).thenApply(Submission.Reply::outcomes);
     }
 
     private CompletableFuture<Submission.Reply> submitted(
-            List<? extends Command> commands, long deadlineNanos) {
-        Submission submission = new Submission(commands, deadlineNanos);
+            List<? extends Command> commands, long deadlineNanos, @Nullable LockWait wait) {
+        Submission submission = new Submission(commands, deadlineNanos, wait);
         if (!leading) {
             submission
                     .operations()
@@ -244,6 +255,11 @@ public final class Proposer {
                 case Event.LeadershipChanged(Leadership leadership) -> onChanged(leadership);
                 case Event.Resolved(InFlight inFlight, AppendResult result) ->
                         onResolved(inFlight, result);
+                case Event.LockTimer _ -> {
+                    lockTimerRuns = false;
+                    evaluateNext(lockQueue.expiredAt(clock.nanos().getAsLong()));
+                    startLockTimer();
+                }
             }
         }
         if (!leading) {
@@ -262,6 +278,22 @@ public final class Proposer {
             stopLeading();
         }
         return true;
+    }
+
+    private void startLockTimer() {
+        if (!lockTimerRuns && !lockQueue.isEmpty()) {
+            lockTimerRuns = true;
+            LOCK_TIMER.execute(() -> {
+                events.add(new Event.LockTimer());
+                schedule();
+            });
+        }
+    }
+
+    private void evaluateNext(List<Operation> operations) {
+        for (int i = operations.size() - 1; i >= 0; i--) {
+            first.addFirst(operations.get(i));
+        }
     }
 
     private boolean canPropose() {
@@ -301,6 +333,7 @@ public final class Proposer {
 
     /// Starts a new chain from the applied state.
     private void begin(long term) {
+        evaluateNext(lockQueue.drain());
         PartitionState state = partition.state();
         chain = new EntryChain(partition, sizes, term, state.numberWithin(term));
         lastNumber = Math.max(lastNumber, state.numberWithin(term));
@@ -320,6 +353,7 @@ public final class Proposer {
     }
 
     private void answerAllWaiting() {
+        evaluateNext(lockQueue.drain());
         for (Operation next = poll(); next != null; next = poll()) {
             next.answer(WriteFailures.notLeader());
         }
@@ -423,6 +457,8 @@ public final class Proposer {
         current.add(lastNumber + 1, state, mutations);
         if (system.command().isFence()) {
             current.fence();
+            // After a split or a seal, locks are released in another partition.
+            evaluateNext(lockQueue.drain());
         }
         return true;
     }
@@ -441,8 +477,9 @@ public final class Proposer {
             // Read the clock for each operation: with a slow disk, some arrived after this loop
             // began.
             long wallMs = clock.wallMillis().getAsLong();
-            WriteOutcome early =
-                    evaluator.rejection(next, state, clock.nanos().getAsLong(), wallMs);
+            long nowNanos = clock.nanos().getAsLong();
+            List<Operation> woken = List.of();
+            WriteOutcome early = evaluator.rejection(next, state, nowNanos, wallMs);
             if (early == null) {
                 long version = HybridTime.next(hybridTime, next.command.observedVersion(), wallMs);
                 Commands.Result evaluation =
@@ -454,7 +491,10 @@ public final class Proposer {
                                 current.view(state));
                 List<Mutation> mutations = evaluation.mutations();
                 int bytesBefore = builder.bytes();
-                if (builder.tryAdd(mutations, current.countsBytesMax(state, mutations))) {
+                if (next.waitsIn(lockQueue, evaluation, nowNanos)) {
+                    startLockTimer();
+                } else if (builder.tryAdd(mutations, current.countsBytesMax(state, mutations))) {
+                    woken = lockQueue.releasedBy(mutations);
                     arrivals.charge(next, builder.bytes() - bytesBefore);
                     hybridTime = version;
                     current.add(lastNumber + 1, state, mutations);
@@ -467,6 +507,7 @@ public final class Proposer {
                 }
             }
             poll();
+            evaluateNext(woken);
             if (early != null) {
                 next.answer(early);
             }
@@ -521,9 +562,12 @@ public final class Proposer {
                         clock.nanos().getAsLong() - inFlight.proposedAtNanos(),
                         TimeUnit.NANOSECONDS);
                 current.overlay.applied(inFlight.entry());
-                for (Evaluated each : inFlight.operations()) {
-                    each.operation().answer(each.outcome(), position.index());
-                }
+                // Responses to the same call then share a message.
+                Burst.run(() -> {
+                    for (Evaluated each : inFlight.operations()) {
+                        each.operation().answer(each.outcome(), position.index());
+                    }
+                });
                 finishSystem(inFlight, true);
             }
             case AppendResult.Committed(var _, Outcome.Ignored(String reason)) ->
@@ -580,11 +624,7 @@ public final class Proposer {
     }
 
     private void restart(EntryChain broken) {
-        for (List<Operation> operations : broken.retries.sequencedValues().reversed()) {
-            for (Operation operation : operations.reversed()) {
-                first.addFirst(operation);
-            }
-        }
+        broken.retries.sequencedValues().reversed().forEach(this::evaluateNext);
         begin(broken.term);
     }
 }

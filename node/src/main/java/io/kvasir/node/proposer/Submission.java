@@ -5,6 +5,8 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
+import io.kvasir.node.partition.evaluation.Commands;
+import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.queue.FairQueue;
 import io.kvasir.runtime.trace.Trace;
 import java.nio.ByteBuffer;
@@ -24,6 +26,7 @@ final class Submission {
     private final @Nullable CommandOutcome[] outcomes;
     private final List<Operation> operations;
     private final @Nullable Trace trace = Trace.current();
+    private final @Nullable LockWait lockWait;
     private int waiting;
     private long appliedIndex;
 
@@ -41,6 +44,7 @@ final class Submission {
         private final Submission submission;
         private final int slot;
         int attempts;
+        private boolean hasWaited;
 
         private Operation(Command command, long deadlineNanos, Submission owner, int slot) {
             this.command = command;
@@ -64,6 +68,21 @@ final class Submission {
                     : GlobalKey.keyspaceNumber(ByteBuffer.wrap(keys.getFirst().array()));
         }
 
+        /// @return whether the operation now waits for a lock, so that its evaluation is void
+        boolean waitsIn(LockQueue<Operation> queue, Commands.Result evaluation, long nowNanos) {
+            LockWait wait = submission.lockWait;
+            if (wait == null
+                    || wait.untilNanos() - nowNanos <= 0
+                    || !queue.offer(this, command, evaluation, wait.untilNanos())) {
+                return false;
+            }
+            if (!hasWaited) {
+                hasWaited = true;
+                wait.listener().run();
+            }
+            return true;
+        }
+
         void answer(CommandOutcome outcome, long appliedIndex) {
             submission.answer(slot, outcome, appliedIndex);
         }
@@ -73,7 +92,8 @@ final class Submission {
         }
     }
 
-    Submission(List<? extends Command> commands, long deadlineNanos) {
+    Submission(List<? extends Command> commands, long deadlineNanos, @Nullable LockWait lockWait) {
+        this.lockWait = lockWait;
         outcomes = new CommandOutcome[commands.size()];
         waiting = commands.size();
         operations = new ArrayList<>(commands.size());

@@ -2,6 +2,7 @@ package io.kvasir.node.service;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.kvasir.node.proposer.LockWait;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,11 @@ record Caller(@Nullable Deadline deadline, Executor thread) {
     /// entry, so a timer per write would not help a caller that is still waiting.
     long deadlineNanos() {
         return System.nanoTime() + timeLeftNanos();
+    }
+
+    /// @param listener runs when the request begins to wait for a lock
+    LockWait lockWait(Runnable listener) {
+        return LockWait.within(System.nanoTime(), timeLeftNanos(), listener);
     }
 
     long timeLeftNanos() {

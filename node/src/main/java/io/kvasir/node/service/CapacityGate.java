@@ -241,10 +241,7 @@ final class CapacityGate {
     /// @throws RefusedException if any action is throttled
     CompletableFuture<TransactResponse> transact(
             TransactRequest request, Supplier<CompletableFuture<TransactResponse>> run) {
-        List<TransactAction> actions =
-                request.hasExecute()
-                        ? request.getExecute().getActionsList()
-                        : request.getPrepare().getActionsList();
+        List<TransactAction> actions = Steps.actionsOf(request);
         List<Ticket> tickets = new ArrayList<>(actions.size());
         for (TransactAction action : actions) {
             Ticket ticket =

@@ -29,12 +29,7 @@ final class CollectionSizes {
 
     static TransactResponse told(
             Replica replica, TransactRequest request, TransactResponse response) {
-        List<TransactAction> actions =
-                switch (request.getStepCase()) {
-                    case EXECUTE -> request.getExecute().getActionsList();
-                    case PREPARE -> request.getPrepare().getActionsList();
-                    case BEGIN, DECIDE, RESOLVE, FINISH, INSPECT, STEP_NOT_SET -> List.of();
-                };
+        List<TransactAction> actions = Steps.actionsOf(request);
         TransactResponse.@Nullable Builder told = null;
         for (int i = 0; response.getAccepted() && i < response.getActionsCount(); i++) {
             WriteOperation operation = actions.get(i).getOperation();

@@ -3,6 +3,7 @@ package io.kvasir.node.service;
 import com.google.protobuf.ByteString;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.IndexUnits;
@@ -53,6 +54,11 @@ public final class Steps {
                             keys(wire.getBegin().getKeysList()));
             case PREPARE ->
                     new TransactionStep.Prepare(id, actions(wire.getPrepare().getActionsList()));
+            case COMMIT ->
+                    new TransactionStep.Commit(
+                            id,
+                            actions(wire.getCommit().getActionsList()),
+                            locks(wire.getCommit().getLocksList()));
             case DECIDE ->
                     new TransactionStep.Decide(
                             id,
@@ -69,6 +75,15 @@ public final class Steps {
             case STEP_NOT_SET ->
                     throw new InvalidArgumentException(
                             "the request must specify a transaction step");
+        };
+    }
+
+    static List<TransactAction> actionsOf(TransactRequest request) {
+        return switch (request.getStepCase()) {
+            case EXECUTE -> request.getExecute().getActionsList();
+            case PREPARE -> request.getPrepare().getActionsList();
+            case COMMIT -> request.getCommit().getActionsList();
+            case BEGIN, DECIDE, RESOLVE, FINISH, INSPECT, STEP_NOT_SET -> List.of();
         };
     }
 
@@ -125,13 +140,19 @@ public final class Steps {
     }
 
     /// @param notLeader the error to return if the step did not reach a leader
-    public static TransactResponse response(StepReply reply, StorageError notLeader) {
+    public static TransactResponse response(StepReply reply, StorageError notLeader, Level level) {
         TransactResponse.Builder response =
-                TransactResponse.newBuilder().setAppliedIndex(reply.appliedIndex());
+                TransactResponse.newBuilder()
+                        .setAppliedIndex(reply.appliedIndex())
+                        .setLevel(level.value());
         CommandOutcome outcome = reply.outcome();
         switch (outcome) {
             case TransactionAnswer.Accepted(List<ActionResult> actions) -> {
                 response.setAccepted(true);
+                actions.forEach(action -> response.addActions(wire(action)));
+            }
+            case TransactionAnswer.Committed(List<ActionResult> actions, var record) -> {
+                response.setAccepted(true).setRecord(wire(record, 0));
                 actions.forEach(action -> response.addActions(wire(action)));
             }
             case TransactionAnswer.Refused(List<ActionResult> actions) ->

@@ -15,6 +15,7 @@ import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteOutcome;
+import io.kvasir.node.proposer.LockWait;
 import io.kvasir.node.proposer.StepReply;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
@@ -196,7 +197,12 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         Caller caller = Caller.current(Burst.passingOn(here.get()));
         Burst.run(() -> {
             for (int i = 0; i < count; i++) {
-                write(request.getRequests(i), answers.to(i), caller);
+                WriteRequest each = request.getRequests(i);
+                if (each.hasStep()) {
+                    transact(each.getStep(), answers.to(i), caller);
+                } else {
+                    write(each, answers.to(i), caller);
+                }
             }
         });
     }
@@ -206,9 +212,24 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         answer(
                 "transact",
                 observer,
-                caller -> transact(request, caller),
+                caller -> step(request, caller, () -> {}),
                 error -> TransactResponse.newBuilder().setError(error).build(),
                 TransactResponse::getError);
+    }
+
+    /// Reports a wait for a lock, because the caller holds back its next call until this one ends,
+    /// and the next one may release the lock.
+    private void transact(
+            TransactRequest request, StreamObserver<WriteResponse> observer, Caller caller) {
+        Function<TransactResponse, WriteResponse> wrap =
+                step -> WriteResponse.newBuilder().setStep(step).build();
+        Runnable waiting = () -> observer.onNext(WriteManyResponder.WAITING);
+        answer(
+                "transact",
+                observer,
+                _ -> step(request, caller, waiting).thenApply(wrap),
+                error -> wrap.apply(TransactResponse.newBuilder().setError(error).build()),
+                response -> response.getStep().getError());
     }
 
     @Override
@@ -525,13 +546,15 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         };
     }
 
-    private CompletableFuture<TransactResponse> transact(TransactRequest request, Caller caller) {
+    private CompletableFuture<TransactResponse> step(
+            TransactRequest request, Caller caller, Runnable waiting) {
+        LockWait wait = request.getWaits() ? caller.lockWait(waiting) : null;
         TransactionStep step = steps.of(request);
         List<KeyRange> ranges = step.keys().stream().map(Access::only).toList();
         Function<Replica, CompletableFuture<TransactResponse>> submit =
                 replica ->
                         replica.proposer()
-                                .submit(step, caller.deadlineNanos())
+                                .submit(step, caller.deadlineNanos(), wait)
                                 .thenApplyAsync(
                                         reply ->
                                                 CollectionSizes.told(
@@ -585,7 +608,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 && failed.code() == ErrorCode.WRONG_PARTITION) {
             throw access.moved(ranges);
         }
-        return Steps.response(reply, Failures.notLeader(replica));
+        return Steps.response(reply, Failures.notLeader(replica), replicas.level());
     }
 
     private static String text(Exception e) {

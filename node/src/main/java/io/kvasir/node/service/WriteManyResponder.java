@@ -16,6 +16,8 @@ final class WriteManyResponder {
     /// No further response is added to a message of this size.
     static final int MESSAGE_BYTES = 1 << 20;
 
+    static final WriteResponse WAITING = WriteResponse.newBuilder().setWaiting(true).build();
+
     private final StreamObserver<WriteManyResponse> caller;
     private final Consumer<List<Answer>> sender = this::send;
     private int open;
@@ -36,7 +38,7 @@ final class WriteManyResponder {
     }
 
     /// @param position the write's position in the call
-    /// @return an observer that accepts one response or one error
+    /// @return an observer that accepts one response or one error, and `WAITING` besides
     StreamObserver<WriteResponse> to(int position) {
         return new StreamObserver<>() {
             @Override
@@ -57,6 +59,10 @@ final class WriteManyResponder {
     }
 
     private synchronized void send(List<Answer> answers) {
+        if (open == 0) {
+            // The last response has overtaken a notice.
+            return;
+        }
         for (int next = 0; next < answers.size(); ) {
             WriteManyResponse.Builder message = WriteManyResponse.newBuilder();
             for (int bytes = 0; next < answers.size() && bytes < MESSAGE_BYTES; next++) {
@@ -65,7 +71,11 @@ final class WriteManyResponder {
             }
             caller.onNext(message.build());
         }
-        ended(answers.size());
+        int responses = 0;
+        for (Answer answer : answers) {
+            responses += answer.getResponse().getWaiting() ? 0 : 1;
+        }
+        ended(responses);
     }
 
     private synchronized void failed(Throwable error) {

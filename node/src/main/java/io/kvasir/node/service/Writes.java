@@ -77,7 +77,10 @@ final class Writes {
             }
         }
         return replica.proposer()
-                .submit(evaluated, caller.deadlineNanos())
+                .submit(
+                        evaluated,
+                        caller.deadlineNanos(),
+                        request.getWaits() ? caller.lockWait(() -> {}) : null)
                 .thenApplyAsync(
                         reply -> {
                             Metering.wrote(replica, evaluated, reply);

@@ -11,9 +11,11 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.command.TransactionAnswer;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
+import io.kvasir.node.partition.transaction.LockedKey;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.StoreReader.Lookup;
@@ -26,21 +28,28 @@ import io.kvasir.replication.ReplicatedLog;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Runs a proposer by hand over an empty partition, with a log that commits on request.
 class ProposerFairnessTest {
     private static final KeyspaceId BUSY = KeyspaceId.ofCounter(1);
     private static final KeyspaceId QUIET = KeyspaceId.ofCounter(2);
-    private static final long DEADLINE = 1;
+    private static final long DEADLINE = 2;
+    private static final long WAIT_END = 1;
 
-    private final Queue<Runnable> pool = new ArrayDeque<>();
+    private final BlockingQueue<Runnable> pool = new LinkedBlockingQueue<>();
+    private long nanos;
+    private int waits;
     private final Queue<CompletableFuture<AppendResult>> appended = new ArrayDeque<>();
     private final ReplicatedLog log =
             (ReplicatedLog)
@@ -56,7 +65,7 @@ class ProposerFairnessTest {
                     log,
                     new EmptyPartition(),
                     pool::add,
-                    new ProposerClock(() -> 0, () -> 1_000),
+                    new ProposerClock(() -> nanos, () -> 1_000),
                     new ProposerMetrics(new SimpleMeterRegistry()),
                     () -> Level.OF_BUILD,
                     new ItemSizeCache(1 << 16));
@@ -136,6 +145,94 @@ class ProposerFairnessTest {
 
         assertThat(decided.resultNow().outcome()).isNotInstanceOf(WriteOutcome.Failed.class);
         assertThat(flood).isNotDone();
+    }
+
+    @Test
+    void releasePassesTheLockToTheOldestWaiterInTheSameEntry() {
+        var _ = prepare("holder", 1);
+        var second = prepare("second", 1);
+        var third = prepare("third", 1);
+        runPool();
+        release("holder", 1);
+
+        commitNext();
+        commitNext();
+
+        assertThat(second.resultNow().outcome()).isInstanceOf(TransactionAnswer.Accepted.class);
+        assertThat(third).isNotDone();
+        assertThat(waits).isEqualTo(2);
+
+        proposer.onLeadership(new Leadership(2, Optional.empty(), false));
+        runPool();
+        assertThat(third.resultNow().outcome()).isEqualTo(WriteFailures.notLeader());
+    }
+
+    @Test
+    void waiterReservesOnlyItsKeysAboveTheAwaitedOne() {
+        var _ = prepare("holder", 2);
+        var _ = prepare("waiter", 1, 2, 3);
+        var below = prepare("below", 1);
+        var above = prepare("above", 3);
+
+        commitNext();
+
+        assertThat(below.resultNow().outcome()).isInstanceOf(TransactionAnswer.Accepted.class);
+        assertThat(above).isNotDone();
+    }
+
+    @Test
+    @Timeout(60)
+    void waitsAreBoundedInNumberAndTime() throws InterruptedException {
+        var _ = prepare("holder", 1);
+        var contenders = IntStream.range(0, 258).mapToObj(i -> prepare("t" + i, 1)).toList();
+        runPool();
+        assertThat(waits).isEqualTo(256);
+
+        nanos = WAIT_END;
+        while (appended.size() < 2) {
+            pool.take().run();
+        }
+        commitNext();
+        commitNext();
+
+        assertThat(contenders)
+                .allMatch(each -> each.resultNow().outcome() instanceof TransactionAnswer.Refused);
+    }
+
+    private CompletableFuture<StepReply> prepare(String name, int... items) {
+        var actions =
+                Arrays.stream(items)
+                        .mapToObj(item ->
+                                new TransactionStep.Action(
+                                        new WriteCommand(
+                                                sorted(item),
+                                                Optional.empty(),
+                                                new WriteCommand.Change.Delete(),
+                                                Optional.empty(),
+                                                WriteCommand.ReturnedAttributes.NONE,
+                                                false),
+                                        false))
+                        .toList();
+        return proposer.submit(
+                new TransactionStep.Prepare(id(name), actions),
+                DEADLINE,
+                new LockWait(WAIT_END, () -> waits++));
+    }
+
+    private void release(String name, int item) {
+        var _ =
+                proposer.submit(
+                        new TransactionStep.Resolve(
+                                id(name), false, List.of(new LockedKey(sorted(item), 0)), 0),
+                        DEADLINE);
+    }
+
+    private static TransactionId id(String name) {
+        return new TransactionId(sorted(0), Bytes.utf8(name), 1, Bytes.utf8(name));
+    }
+
+    private static Bytes sorted(int item) {
+        return GlobalKey.of(BUSY, Bytes.utf8("k"), Bytes.utf8("s" + item));
     }
 
     private CompletableFuture<WriteReply> submit(KeyspaceId table, int count, int bytes) {

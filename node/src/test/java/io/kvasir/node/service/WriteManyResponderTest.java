@@ -74,6 +74,16 @@ class WriteManyResponderTest {
         assertThat(told).containsExactly(List.of(0), List.of(2), fault);
     }
 
+    @Test
+    void noticeOfAWaitNeitherEndsTheCallNorFollowsItsEnd() {
+        answers.to(0).onNext(WriteManyResponder.WAITING);
+        answer(1, 0);
+        answer(2, 0);
+        answer(0, 0);
+        answers.to(1).onNext(WriteManyResponder.WAITING);
+        assertThat(told).containsExactly(List.of(0), List.of(1), List.of(2), List.of(0), END);
+    }
+
     private void answer(int position, int bytes) {
         StreamObserver<WriteResponse> caller = answers.to(position);
         caller.onNext(

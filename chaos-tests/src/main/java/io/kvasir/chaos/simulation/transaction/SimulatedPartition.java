@@ -2,6 +2,7 @@ package io.kvasir.chaos.simulation.transaction;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
@@ -20,6 +21,7 @@ import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.Commands.Result;
 import io.kvasir.node.partition.evaluation.EvaluationContext;
+import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.partition.evaluation.WriteAdmission;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.format.StoredItem;
@@ -75,6 +77,7 @@ final class SimulatedPartition {
     private final TreeMap<Bytes, Bytes> store = new TreeMap<>();
     private final Overlay overlay = new Overlay();
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
+    private final LockQueue<Runnable> lockQueue = new LockQueue<>();
     private PartitionState state;
     private long term = 1;
     private long index;
@@ -118,23 +121,38 @@ final class SimulatedPartition {
         Command step = steps.of(request);
         propose(
                 step,
+                waitUntil(request.getWaits()),
                 (result, at) ->
                         answer.accept(
-                                Steps.response(new StepReply(result.outcome(), at), NOT_LEADER)),
+                                Steps.response(
+                                        new StepReply(result.outcome(), at),
+                                        NOT_LEADER,
+                                        world.level())),
                 error -> answer.accept(TransactResponse.newBuilder().setError(error).build()));
     }
 
     /// A non-transactional write. Reports whether it was applied, or an error.
     void write(WriteOperation operation, Consumer<Result> done, Consumer<StorageError> refused) {
         WriteCommand command = commands.of(operation);
-        propose(command, (result, at) -> done.accept(result), refused);
+        propose(
+                command,
+                waitUntil(world.chance(0.5)),
+                (result, at) -> done.accept(result),
+                refused);
     }
 
     private interface Answer {
         void to(Result result, long at);
     }
 
-    private void propose(Command command, Answer answer, Consumer<StorageError> refused) {
+    /// During an upgrade, half of the leaders are too old to wait.
+    private long waitUntil(boolean waits) {
+        boolean able = world.level().has(Level.COMMIT_STEP) || (id().value() + term) % 2 == 0;
+        return waits && able ? world.now() + LockQueue.WAIT_MAX.toNanos() : 0;
+    }
+
+    private void propose(
+            Command command, long waitUntil, Answer answer, Consumer<StorageError> refused) {
         if (retired || !command.keys().stream().allMatch(state.range()::contains)) {
             refused.accept(error(ErrorCode.WRONG_PARTITION, id() + " does not hold it"));
             return;
@@ -159,11 +177,25 @@ final class SimulatedPartition {
                                 state.locks() > 0 || overlay.mayLock(),
                                 state.tables()),
                         0);
+        Runnable again = () -> propose(command, waitUntil, answer, refused);
+        if (world.now() < waitUntil && lockQueue.offer(again, command, result, waitUntil)) {
+            world.note(command.getClass().getSimpleName() + " waits at " + id());
+            world.after(waitUntil - world.now(), this::endExpiredWaits);
+            return;
+        }
         hybridTime = version;
         append(
                 result.mutations(),
                 () -> answer.to(result, index),
                 () -> refused.accept(error(ErrorCode.OUTCOME_UNKNOWN, "the leader changed")));
+        lockQueue.releasedBy(result.mutations()).forEach(Runnable::run);
+    }
+
+    private void endExpiredWaits() {
+        for (Runnable waiter : lockQueue.expiredAt(world.now())) {
+            world.note("a wait expires at " + id());
+            waiter.run();
+        }
     }
 
     private void append(List<Mutation> mutations, Runnable committed, Runnable lost) {
@@ -231,6 +263,7 @@ final class SimulatedPartition {
         term++;
         number = 0;
         leading = false;
+        lockQueue.drain().forEach(Runnable::run);
         world.after(
                 pauseNanos,
                 () -> {
@@ -353,6 +386,7 @@ final class SimulatedPartition {
     void retire() {
         drain();
         retired = true;
+        lockQueue.drain().forEach(Runnable::run);
     }
 
     private void drain() {

@@ -11,6 +11,7 @@ import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.ReadOutcome;
 import io.kvasir.routing.execute.call.LockSettler.Settlement;
 import io.kvasir.routing.transaction.TransactionRecovery;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -20,6 +21,9 @@ final class SimulatedRead extends SimulatedCalls<ReadOutcome> {
     private static final long ATTEMPT_NANOS = 1_000 * SimulatedWorld.MILLIS;
 
     private final List<KeyRead> reads;
+
+    /// The reads that have applied the transactions behind their locks, and ignore newer locks.
+    private final BitSet settled = new BitSet();
 
     SimulatedRead(
             SimulatedWorld world,
@@ -58,7 +62,8 @@ final class SimulatedRead extends SimulatedCalls<ReadOutcome> {
             }
             retry(group);
         } else {
-            settle(partition, group, response, 0, Settlement.HIDE_NOTHING);
+            int from = group.stream().allMatch(settled::get) ? response.getLocksCount() : 0;
+            settle(partition, group, response, from, Settlement.HIDE_NOTHING);
         }
     }
 
@@ -92,6 +97,9 @@ final class SimulatedRead extends SimulatedCalls<ReadOutcome> {
                         new ReadOutcome.Done(
                                 response.getItems(i), partition.id(), Epoch.FIRST, response));
             }
+        } else if (before == Settlement.CARRIED_OUT) {
+            group.forEach(settled::set);
+            send(partition, group);
         } else {
             retry(group);
         }

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation.transaction;
 
+import io.kvasir.model.cluster.Level;
 import io.kvasir.testkit.Seed;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,12 +22,20 @@ final class SimulatedWorld {
                     Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
     private final RandomGenerator random;
     private final List<String> trace = new ArrayList<>();
+    private final long upgradeNanos;
     private long number;
     private long nowNanos;
     private long wallStartMs = 1_700_000_000_000L;
 
     SimulatedWorld(Seed seed) {
         this.random = seed.random("world");
+        RandomGenerator upgrade = seed.random("upgrade");
+        this.upgradeNanos = upgrade.nextInt(4) == 0 ? upgrade.nextLong(10 * SECONDS) : 0;
+    }
+
+    /// The cluster feature version. A quarter of the runs start during an upgrade.
+    Level level() {
+        return nowNanos < upgradeNanos ? Level.TOMBSTONES : Level.OF_BUILD;
     }
 
     long now() {

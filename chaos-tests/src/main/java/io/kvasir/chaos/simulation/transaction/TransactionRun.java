@@ -40,6 +40,12 @@ public final class TransactionRun {
                         .run(CLIENTS, OPERATIONS));
     }
 
+    /// Runs many clients on few items, without faults.
+    static TransactionRun contended(Seed seed) {
+        return new TransactionRun(
+                new SimulatedLife(seed, NO_TROUBLE, ROUTERS).run(4 * CLIENTS, OPERATIONS));
+    }
+
     /// Runs two transactions on the same items and injects a fault into one.
     ///
     /// @param reached set to whether the router reached the step and the message was sent

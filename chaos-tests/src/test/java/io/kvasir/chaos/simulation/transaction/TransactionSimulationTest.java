@@ -28,6 +28,19 @@ class TransactionSimulationTest {
     }
 
     @Test
+    void contendersWaitForLocksWithoutDeadlock() {
+        Seeds.eachFixed(
+                5,
+                seed -> {
+                    TransactionRun run = TransactionRun.contended(seed);
+                    assertThat(run.verdict()).isInstanceOf(Verdict.Holds.class);
+                    assertThat(run.trace())
+                            .anyMatch(line -> line.contains(" waits at "))
+                            .noneMatch(line -> line.contains("a wait expires"));
+                });
+    }
+
+    @Test
     void toleratesCoordinatorOrLeaderFailureAtEveryStep() {
         Seeds.eachFixed(
                 1,

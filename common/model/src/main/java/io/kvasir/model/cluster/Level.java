@@ -45,6 +45,10 @@ public record Level(int value) implements Comparable<Level> {
     /// Tables have replicas in other regions.
     public static final Level GLOBAL_TABLES = CHANGE_LOG;
 
+    /// Transactions commit together with the actions in their record's partition, and their steps
+    /// share calls.
+    public static final Level COMMIT_STEP = CHANGE_LOG;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = CHANGE_LOG;
 

@@ -77,6 +77,8 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
             Partition partition, List<Write> writes, Deadline deadline, int failures) {
         WriteRequest.Builder request =
                 WriteRequest.newBuilder().setPartition(execution.calls().ref(partition));
+        // Only a retry waits for locks, because it shares no request with other callers.
+        request.setWaits(failures > 0);
         boolean safe = true;
         for (Write write : writes) {
             request.addOperations(write.write.operation());

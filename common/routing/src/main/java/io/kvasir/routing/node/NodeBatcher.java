@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A batcher of writes to one node, across its partitions (decision 38). At low concurrency nothing
-/// waits. Under load there is one call at a time, carrying all writes that waited when it began,
-/// and the node evaluates, syncs and replicates them together.
+/// A batcher of writes and transaction steps to one node, across its partitions (decision 38). At
+/// low concurrency nothing waits. Under load there is one call at a time, carrying all writes that
+/// waited when it began, and the node evaluates, syncs and replicates them together.
 public final class NodeBatcher {
     /// The maximum of single-request calls in flight. With only one, a few callers would wait for
     /// each other and gain nothing.
@@ -41,7 +42,8 @@ public final class NodeBatcher {
     private record Write(
             WriteRequest request,
             Deadline deadline,
-            CompletableFuture<CallResult<WriteResponse>> result) {}
+            CompletableFuture<CallResult<WriteResponse>> result,
+            AtomicBoolean awaited) {}
 
     private final WriteTarget node;
     private final Timer timer;
@@ -72,7 +74,12 @@ public final class NodeBatcher {
         if (bytes >= LARGE_BYTES || !node.takesMany()) {
             return node.write(request, deadline);
         }
-        Write write = new Write(request, deadline, new CompletableFuture<>());
+        Write write =
+                new Write(
+                        request,
+                        deadline,
+                        new CompletableFuture<>(),
+                        new AtomicBoolean(!isCleanUp(request)));
         long mine;
         boolean isFirst;
         boolean isOpen;
@@ -93,6 +100,11 @@ public final class NodeBatcher {
             beginSoon(mine);
         }
         return write.result();
+    }
+
+    /// A caller's next request must not wait for the clean-up of its last transaction.
+    private static boolean isCleanUp(WriteRequest request) {
+        return request.getStep().hasResolve() || request.getStep().hasFinish();
     }
 
     private boolean isOpen() {
@@ -125,8 +137,8 @@ public final class NodeBatcher {
             inFlight = 0;
         }
         Call call = new Call(waiting, generation);
-        inFlight += waiting.size();
-        shared = waiting.size() > 1;
+        inFlight += call.awaited;
+        shared = call.awaited > 1;
         waiting = new ArrayList<>();
         waitingBytes = 0;
         turn++;
@@ -137,6 +149,7 @@ public final class NodeBatcher {
     private final class Call {
         private final List<Write> writes;
         private final int ofGeneration;
+        private final int awaited;
 
         /// Guarded by the batcher.
         private int open;
@@ -144,7 +157,10 @@ public final class NodeBatcher {
         Call(List<Write> writes, int ofGeneration) {
             this.writes = writes;
             this.ofGeneration = ofGeneration;
-            this.open = writes.size();
+            for (Write write : writes) {
+                open += write.awaited().get() ? 1 : 0;
+            }
+            this.awaited = open;
         }
 
         /// Sends outside the triggering caller's gRPC context: when that ends, gRPC would cancel
@@ -156,7 +172,7 @@ public final class NodeBatcher {
                 for (int from = 0; from < writes.size(); ) {
                     List<Write> alike = alike(writes.subList(from, writes.size()));
                     from += alike.size();
-                    if (alike.size() == 1) {
+                    if (alike.size() == 1 && !alike.getFirst().request().hasStep()) {
                         sendAlone(alike.getFirst());
                     } else {
                         sendTogether(alike);
@@ -182,7 +198,9 @@ public final class NodeBatcher {
 
         private void ended(List<Write> alike, Ended ended) {
             Write write = alike.get(ended.position());
-            if (ended.result().isUnimplemented()) {
+            if (ended.isWaiting()) {
+                stopAwaiting(write);
+            } else if (ended.result().isUnimplemented()) {
                 sendAlone(write);
             } else {
                 ended(write, ended.result());
@@ -190,18 +208,27 @@ public final class NodeBatcher {
         }
 
         private void ended(Write write, CallResult<WriteResponse> result) {
+            BatchScope.run(() -> {
+                stopAwaiting(write);
+                write.result().complete(result);
+            });
+        }
+
+        private void stopAwaiting(Write write) {
+            if (!write.awaited().getAndSet(false)) {
+                return;
+            }
             boolean isNextDue;
             long next;
             synchronized (NodeBatcher.this) {
                 open--;
                 if (ofGeneration == generation) {
                     inFlight--;
-                    shared &= open > 0 || writes.size() == 1;
+                    shared &= open > 0 || awaited == 1;
                 }
                 isNextDue = isOpen() && !waiting.isEmpty();
                 next = turn;
             }
-            write.result().complete(result);
             if (isNextDue) {
                 // After the responses, so that callers who send again at once join the next call.
                 BatchScope.defer(() -> NodeBatcher.this.begin(next));

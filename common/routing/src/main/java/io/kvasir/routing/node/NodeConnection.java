@@ -5,9 +5,14 @@ import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.proto.RequestKeyspaces;
+import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.proto.internal.v1.TransactRequest;
+import io.kvasir.proto.internal.v1.TransactResponse;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.routing.limit.Reserve;
@@ -46,6 +51,15 @@ public final class NodeConnection {
     /// How long to avoid `WriteMany` on a node that lacks it. The node may be upgraded by then.
     private static final long WITHOUT_MANY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private static final TransactResponse STEP_IGNORED =
+            TransactResponse.newBuilder()
+                    .setError(
+                            StorageError.newBuilder()
+                                    .setCode(ErrorCode.REJECTED.number())
+                                    .setMessage(
+                                            "the node does not support batched transaction steps"))
+                    .build();
+
     private final Node node;
     private final ManagedChannel channel;
     private final LongSupplier nanoTime;
@@ -59,6 +73,9 @@ public final class NodeConnection {
     private volatile long avoidedUntil;
     private int avoidedInTurn;
     private volatile long takesManyFromNanos;
+
+    /// The node has reported a level at which `WriteMany` carries transaction steps.
+    private volatile boolean takesSteps;
 
     NodeConnection(Node node, ManagedChannel channel, Timer timer, LongSupplier nanoTime) {
         this.node = node;
@@ -91,6 +108,35 @@ public final class NodeConnection {
     public CompletableFuture<CallResult<WriteResponse>> write(
             WriteRequest request, Deadline deadline) {
         return writes.send(request, deadline);
+    }
+
+    /// Like `write`, for a transaction step. Near the limit of requests in flight it is sent alone,
+    /// so that it counts for its table.
+    public CompletableFuture<CallResult<TransactResponse>> transact(
+            TransactRequest step, Deadline deadline) {
+        WriteRequest request = WriteRequest.newBuilder().setStep(step).build();
+        return (takesSteps && !reserve.isTracked(inFlight.get())
+                        ? writes.send(request, deadline)
+                        : sendAlone(request, deadline))
+                .thenApply(result -> result.map(this::stepOf));
+    }
+
+    private TransactResponse stepOf(WriteResponse response) {
+        TransactResponse step = response.getStep();
+        if (!step.hasError()) {
+            takesSteps = Level.ofWire(step.getLevel()).has(Level.COMMIT_STEP);
+        }
+        return response.hasStep() ? step : STEP_IGNORED;
+    }
+
+    private CompletableFuture<CallResult<WriteResponse>> sendAlone(
+            WriteRequest request, Deadline deadline) {
+        return request.hasStep()
+                ? send(StorageGrpc.getTransactMethod(), request.getStep(), deadline)
+                        .thenApply(result ->
+                                result.map(
+                                        step -> WriteResponse.newBuilder().setStep(step).build()))
+                : send(StorageGrpc.getWriteMethod(), request, deadline);
     }
 
     /// Like `send`, for a long poll, which does not count toward the node's load or latency.
@@ -126,7 +172,7 @@ public final class NodeConnection {
         @Override
         public CompletableFuture<CallResult<WriteResponse>> write(
                 WriteRequest request, Deadline deadline) {
-            return send(StorageGrpc.getWriteMethod(), request, deadline);
+            return sendAlone(request, deadline);
         }
 
         @Override
@@ -149,7 +195,11 @@ public final class NodeConnection {
                     requests,
                     deadline,
                     ended -> {
-                        inFlight.addAndGet(-ended.size());
+                        for (Ended each : ended) {
+                            if (!each.isWaiting()) {
+                                inFlight.decrementAndGet();
+                            }
+                        }
                         CallResult<WriteResponse> result = ended.getFirst().result();
                         long now = nanoTime.getAsLong();
                         if (result.isUnimplemented()) {

@@ -2,6 +2,7 @@ package io.kvasir.routing.rpc;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.function.Function;
 
 /// The result of one gRPC call.
 public sealed interface CallResult<R> {
@@ -9,6 +10,14 @@ public sealed interface CallResult<R> {
     default boolean isUnimplemented() {
         return this instanceof Failed<R> failed
                 && failed.status().getStatus().getCode() == Status.Code.UNIMPLEMENTED;
+    }
+
+    /// Converts the response, if there is one.
+    default <T> CallResult<T> map(Function<R, T> convert) {
+        return switch (this) {
+            case Answered<R> answered -> new Answered<>(convert.apply(answered.reply()));
+            case Failed<R> failed -> new Failed<>(failed.status(), failed.sent());
+        };
     }
 
     record Answered<R>(R reply) implements CallResult<R> {}

@@ -18,7 +18,13 @@ import java.util.function.Consumer;
 /// One call with writes to several partitions of a node. Each write completes once, independently.
 public final class WriteManyCall implements StreamObserver<WriteManyResponse> {
     /// @param position the request's index in the call
-    public record Ended(int position, CallResult<WriteResponse> result) {}
+    public record Ended(int position, CallResult<WriteResponse> result) {
+        /// Whether this is only a notice that the request waits for a lock. Its result follows.
+        public boolean isWaiting() {
+            return result instanceof CallResult.Answered<WriteResponse> answered
+                    && answered.reply().getWaiting();
+        }
+    }
 
     private final SentProbe probe = new SentProbe();
     private final BitSet open = new BitSet();
@@ -51,7 +57,7 @@ public final class WriteManyCall implements StreamObserver<WriteManyResponse> {
     public void onNext(WriteManyResponse message) {
         List<Ended> ended = new ArrayList<>(message.getAnswersCount());
         for (WriteManyResponse.Answer answer : message.getAnswersList()) {
-            if (close(answer.getPosition())) {
+            if (take(answer.getPosition(), !answer.getResponse().getWaiting())) {
                 ended.add(
                         new Ended(
                                 answer.getPosition(),
@@ -66,7 +72,7 @@ public final class WriteManyCall implements StreamObserver<WriteManyResponse> {
         CallResult<WriteResponse> failed = probe.failed(thrown);
         List<Ended> ended = new ArrayList<>();
         for (int position = 0; position < open.length(); position++) {
-            if (close(position)) {
+            if (take(position, true)) {
                 ended.add(new Ended(position, failed));
             }
         }
@@ -81,9 +87,9 @@ public final class WriteManyCall implements StreamObserver<WriteManyResponse> {
     }
 
     /// @return whether it was open
-    private synchronized boolean close(int position) {
+    private synchronized boolean take(int position, boolean closes) {
         boolean wasOpen = position >= 0 && open.get(position);
-        if (wasOpen) {
+        if (wasOpen && closes) {
             open.clear(position);
         }
         return wasOpen;

@@ -1,5 +1,6 @@
 package io.kvasir.routing.transaction;
 
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.CancellationReason;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
@@ -19,7 +20,7 @@ import java.util.OptionalLong;
 
 /// The partitions' responses to a transaction's actions, one per action.
 record ActionResponses(List<StepOutcome> outcomes) {
-    /// The outcome of a part that was not sent, because the transaction had already failed.
+    /// The outcome of a part that was not sent, or not yet.
     static final StepOutcome NOT_ASKED =
             new StepOutcome.Answered(TransactResponse.getDefaultInstance(), Optional.empty());
 
@@ -27,12 +28,19 @@ record ActionResponses(List<StepOutcome> outcomes) {
         outcomes = List.copyOf(outcomes);
     }
 
+    /// Whether all parts that were sent are accepted.
     boolean areAccepted() {
-        return outcomes.stream().allMatch(ActionResponses::isAccepted);
+        return outcomes.stream().allMatch(each -> isAccepted(each) || each.equals(NOT_ASKED));
     }
 
     static boolean isAccepted(StepOutcome outcome) {
         return outcome instanceof StepOutcome.Answered answered && answered.reply().getAccepted();
+    }
+
+    /// Whether the response shows that all nodes support `Step.Commit` and wait for locks.
+    static boolean hasCommitStep(StepOutcome outcome) {
+        return outcome instanceof StepOutcome.Answered answered
+                && Level.ofWire(answered.reply().getLevel()).has(Level.COMMIT_STEP);
     }
 
     /// The failure of the first part that got no response.
@@ -109,13 +117,15 @@ record ActionResponses(List<StepOutcome> outcomes) {
                 .toList();
     }
 
-    /// The locks that the items were prepared with.
+    /// The locks that were taken, or may have been.
     List<LockedKey> locks(Transaction transaction) {
         List<LockedKey> locks = new ArrayList<>();
         for (int i = 0; i < outcomes.size(); i++) {
             long version =
                     result(outcomes.get(i)).map(TransactActionResult::getLockVersion).orElse(0L);
-            locks.add(new LockedKey(transaction.parts().get(i).key(), version));
+            if (isAccepted(outcomes.get(i)) || outcomes.get(i) instanceof StepOutcome.Failed) {
+                locks.add(new LockedKey(transaction.parts().get(i).key(), version));
+            }
         }
         return locks;
     }

@@ -1,46 +1,102 @@
 package io.kvasir.routing.transaction;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.proto.internal.v1.TransactionId;
 import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
+import io.kvasir.routing.execute.step.StepPart;
 import io.kvasir.routing.transaction.Protocol.Done;
 import io.kvasir.routing.transaction.Protocol.Within;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
-/// The prepare phase of one attempt, in rounds. A rejected round ends it.
-///
-/// @see #after
+/// The prepare phase of one attempt, in rounds of descending keys. The items in the record's
+/// partition come last, so the commit can take them along.
 final class PreparePhase {
     private final TransactionId id;
-    private final Transaction transaction;
-    private final List<List<Integer>> rounds;
+    private final Predicate<List<Bytes>> areTogether;
+    private final boolean serial;
+
+    /// The parts in descending key order, and their indexes in the transaction.
+    private final List<StepPart> parts;
+
+    private final List<Integer> indexes;
     private final StepOutcome[] outcomes;
 
-    /// @param rounds the indexes of the parts to prepare in each round
-    PreparePhase(TransactionId id, Transaction transaction, List<List<Integer>> rounds) {
+    /// The number of leading parts that the commit cannot take along; at least 1.
+    private final int toLock;
+
+    private int answered;
+
+    /// A first attempt prepares its partitions in parallel. Later ones prepare one at a time, so
+    /// that each may wait for locks.
+    PreparePhase(TransactionId id, CoordinatorState state, Predicate<List<Bytes>> areTogether) {
+        List<StepPart> given = state.transaction().parts();
         this.id = id;
-        this.transaction = transaction;
-        this.rounds = rounds;
-        this.outcomes = new StepOutcome[transaction.parts().size()];
+        this.areTogether = areTogether;
+        this.serial = state.made() > 0;
+        this.indexes =
+                IntStream.range(0, given.size())
+                        .boxed()
+                        .sorted(
+                                Comparator.comparing(
+                                        i -> given.get(i).key(), Comparator.reverseOrder()))
+                        .toList();
+        this.parts = indexes.stream().map(given::get).toList();
+        this.outcomes = new StepOutcome[parts.size()];
         Arrays.fill(outcomes, ActionResponses.NOT_ASKED);
-    }
-
-    Step step(int round) {
-        return new Step.Prepare(
-                id, rounds.get(round).stream().map(transaction.parts()::get).toList());
-    }
-
-    /// Continues after a round's responses, and finally yields the responses for all parts.
-    Protocol<ActionResponses> after(int round, List<StepOutcome> answers) {
-        List<Integer> parts = rounds.get(round);
-        for (int i = 0; i < parts.size(); i++) {
-            outcomes[parts.get(i)] = answers.get(i);
+        int home = parts.size() - 1;
+        while (home > 0 && areTogether(home - 1, home)) {
+            home--;
         }
-        boolean accepted = answers.stream().allMatch(ActionResponses::isAccepted);
-        int next = round + 1;
-        return accepted && next < rounds.size()
-                ? Protocol.ask(step(next), Within.DEADLINE).then(more -> after(next, more))
-                : new Done<>(new ActionResponses(Arrays.asList(outcomes)));
+        long bytes = parts.stream().skip(home).mapToLong(StepPart::bytes).sum();
+        this.toLock =
+                home == 0 || state.apart() || bytes > TransactionCoordinator.SINGLE_ENTRY_BYTES_MAX
+                        ? parts.size()
+                        : home;
+    }
+
+    private boolean areTogether(int one, int other) {
+        return areTogether.test(List.of(parts.get(one).key(), parts.get(other).key()));
+    }
+
+    Step nextRound() {
+        int limit = answered < toLock ? toLock : parts.size();
+        int end = answered + 1;
+        while (end < limit && (!serial || areTogether(answered, end))) {
+            end++;
+        }
+        return new Step.Prepare(id, parts.subList(answered, end), true);
+    }
+
+    /// The parts without a response.
+    List<StepPart> rest() {
+        return parts.subList(answered, parts.size());
+    }
+
+    /// Adds the responses for the next parts, and returns all responses so far.
+    ActionResponses add(List<StepOutcome> answers) {
+        answers.forEach(answer -> outcomes[indexes.get(answered++)] = answer);
+        return new ActionResponses(Arrays.asList(outcomes));
+    }
+
+    /// Continues after a round, until one is rejected or the attempt can commit.
+    ///
+    /// @param hasCommitStep whether the cluster supports `Step.Commit`
+    Protocol<ActionResponses> after(List<StepOutcome> answers, boolean hasCommitStep) {
+        ActionResponses responses = add(answers);
+        if (responses.areAccepted() && answered < (hasCommitStep ? toLock : parts.size())) {
+            return Protocol.ask(nextRound(), Within.DEADLINE)
+                    .then(more -> after(more, hasCommitStep));
+        }
+        if (responses.areConflictsOnly() || responses.failure().isPresent() || rest().isEmpty()) {
+            return new Done<>(responses);
+        }
+        // A cancellation reports every failed condition.
+        return Protocol.ask(new Step.Prepare(id, rest(), false), Within.DEADLINE)
+                .then(more -> new Done<>(add(more)));
     }
 }

@@ -2,18 +2,16 @@ package io.kvasir.routing.transaction;
 
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
-import io.kvasir.proto.ItemCodec;
-import io.kvasir.proto.internal.v1.Lock;
 import io.kvasir.proto.internal.v1.ReadAdmission;
 import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.ReadOutcome;
 import io.kvasir.routing.transaction.Protocol.Done;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /// The protocol for snapshot reads. It reads all items strongly twice, one pass after the other. If
-/// nothing changed and no lock was encountered, the values all held at a moment between the passes.
+/// nothing changed, the values all held at a moment between the passes. Locks do not matter,
+/// because a strong read applies the transactions that committed before it.
 public final class SnapshotReads {
     static final int ATTEMPTS_MAX = 10;
 
@@ -37,15 +35,13 @@ public final class SnapshotReads {
     }
 
     private static Protocol<Snapshot> attempt(List<KeyRead> keys, int number) {
-        return unlocked(
+        return pass(
                 with(keys, ReadAdmission.EACH_TABLE),
-                number,
                 first ->
                         keys.size() == 1
                                 ? new Done<>(new Snapshot.Taken(first))
-                                : unlocked(
+                                : pass(
                                         with(keys, ReadAdmission.CONTINUATION),
-                                        number,
                                         second ->
                                                 isUnchanged(first, second)
                                                         ? new Done<>(new Snapshot.Taken(second))
@@ -70,11 +66,8 @@ public final class SnapshotReads {
                         number, left -> left ? attempt(keys, number + 1) : new Done<>(conflict));
     }
 
-    /// Continues with the items if none is locked, and otherwise with another attempt.
-    private static Protocol<Snapshot> unlocked(
-            List<KeyRead> keys,
-            int number,
-            Function<List<ReadOutcome.Done>, Protocol<Snapshot>> following) {
+    private static Protocol<Snapshot> pass(
+            List<KeyRead> keys, Function<List<ReadOutcome.Done>, Protocol<Snapshot>> following) {
         return new Protocol.Read<>(
                 keys,
                 outcomes -> {
@@ -83,41 +76,9 @@ public final class SnapshotReads {
                             return new Done<>(new Snapshot.Failed(failed.failure()));
                         }
                     }
-                    List<ReadOutcome.Done> items =
-                            outcomes.stream().map(ReadOutcome.Done.class::cast).toList();
-                    List<Lock> locks =
-                            items.stream()
-                                    .flatMap(item -> item.reply().getLocksList().stream())
-                                    .distinct()
-                                    .toList();
-                    boolean waits =
-                            number >= ATTEMPTS_MAX
-                                    && locks.stream().anyMatch(SnapshotReads::isStalled);
-                    return locks.isEmpty()
-                            ? following.apply(items)
-                            : recoverAbandonedLock(locks)
-                                    .then(done -> again(keys, waits ? 1 : number));
+                    return following.apply(
+                            outcomes.stream().map(ReadOutcome.Done.class::cast).toList());
                 });
-    }
-
-    private static boolean isStalled(Lock lock) {
-        return lock.getAgeMs() >= TransactionRecovery.STALLED.toMillis();
-    }
-
-    /// Recovers the transaction behind one abandoned lock.
-    private static Protocol<Boolean> recoverAbandonedLock(List<Lock> locks) {
-        Optional<Lock> abandoned =
-                locks.stream()
-                        .filter(lock ->
-                                lock.getAgeMs() >= TransactionRecovery.ABANDONED_AFTER.toMillis())
-                        .findFirst();
-        return abandoned
-                .map(lock ->
-                        TransactionRecovery.recover(
-                                        lock.getTransaction(),
-                                        Optional.of(ItemCodec.fromWire(lock.getKey())))
-                                .<Boolean>then(recovery -> new Done<>(true)))
-                .orElse(new Done<>(true));
     }
 
     /// An absent item has no version, so check that it was not created and deleted meanwhile.

@@ -1,7 +1,6 @@
 package io.kvasir.routing.transaction;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.routing.execute.step.LockedKey;
 import io.kvasir.routing.execute.step.StepPart;
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +21,5 @@ public record Transaction(List<StepPart> parts, Optional<String> token, long fin
 
     long bytes() {
         return parts.stream().mapToLong(StepPart::bytes).sum();
-    }
-
-    /// The locks of its items, with unknown versions.
-    List<LockedKey> locks() {
-        return parts.stream().map(part -> new LockedKey(part.key(), 0)).toList();
     }
 }

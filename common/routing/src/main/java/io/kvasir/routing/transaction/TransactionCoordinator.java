@@ -20,8 +20,6 @@ import io.kvasir.routing.transaction.TransactionOutcome.ActionSizes;
 import io.kvasir.routing.transaction.TransactionOutcome.Committed;
 import io.kvasir.routing.transaction.TransactionOutcome.Failed;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -35,10 +33,11 @@ public final class TransactionCoordinator {
     static final Duration LIFE = Duration.ofSeconds(60);
 
     static final int ATTEMPTS_MAX = 8;
-    private static final long SINGLE_ENTRY_BYTES_MAX = 800 * 1024;
+    static final long SINGLE_ENTRY_BYTES_MAX = 800 * 1024;
 
     private final Predicate<List<Bytes>> areTogether;
     private final RandomGenerator random;
+    private final RetryBudget budget = new RetryBudget();
 
     /// @param areTogether whether one partition holds all keys, according to the cached map
     public TransactionCoordinator(Predicate<List<Bytes>> areTogether, RandomGenerator random) {
@@ -52,6 +51,7 @@ public final class TransactionCoordinator {
                         .token()
                         .map(ByteString::copyFromUtf8)
                         .orElseGet(() -> TransactionIds.randomId(random));
+        budget.onTransaction();
         return attempt(CoordinatorState.of(transaction, name));
     }
 
@@ -130,74 +130,48 @@ public final class TransactionCoordinator {
                         transaction.fingerprint(),
                         transaction.token().isPresent(),
                         transaction.keys());
-        PreparePhase preparation =
-                new PreparePhase(
-                        id,
-                        transaction,
-                        state.made() == 0 ? allAtOnce(transaction) : inKeyOrder(transaction));
+        PreparePhase phase = new PreparePhase(id, state, areTogether);
         return new Protocol.Now<>(begunNanos ->
                 new Ask<>(
-                        List.of(begin, preparation.step(0)),
+                        List.of(begin, phase.nextRound()),
                         Within.DEADLINE,
-                        outcomes -> {
-                            StepOutcome begun = outcomes.getFirst().getFirst();
-                            return preparation
-                                    .after(0, outcomes.getLast())
-                                    .then(prepared ->
-                                            prepared(state, id, begunNanos, begun, prepared));
-                        }));
+                        outcomes -> begun(state, id, phase, begunNanos, outcomes)));
     }
 
-    private static List<List<Integer>> allAtOnce(Transaction transaction) {
-        List<Integer> all = new ArrayList<>();
-        for (int i = 0; i < transaction.parts().size(); i++) {
-            all.add(i);
-        }
-        return List.of(all);
-    }
-
-    /// Prepares one partition at a time in key order, so that one of several contenders succeeds.
-    private List<List<Integer>> inKeyOrder(Transaction transaction) {
-        List<StepPart> parts = transaction.parts();
-        List<Integer> order = new ArrayList<>(allAtOnce(transaction).getFirst());
-        order.sort(Comparator.comparing(i -> parts.get(i).key()));
-        List<List<Integer>> rounds = new ArrayList<>();
-        for (int i : order) {
-            List<Integer> last = rounds.isEmpty() ? List.of() : rounds.getLast();
-            boolean together =
-                    !last.isEmpty()
-                            && areTogether.test(
-                                    List.of(parts.get(last.getFirst()).key(), parts.get(i).key()));
-            if (together) {
-                last.add(i);
-            } else {
-                rounds.add(new ArrayList<>(List.of(i)));
-            }
-        }
-        return rounds;
-    }
-
-    private Protocol<TransactionOutcome> prepared(
+    /// @param outcomes those of the begin step and of the first round
+    private Protocol<TransactionOutcome> begun(
             CoordinatorState state,
             TransactionId id,
+            PreparePhase phase,
             long begunNanos,
-            StepOutcome begun,
-            ActionResponses responses) {
+            List<List<StepOutcome>> outcomes) {
+        StepOutcome begun = outcomes.getFirst().getFirst();
         Optional<TransactRecord> record = TransactionRecovery.record(begun);
-        List<LockedKey> locks = state.transaction().locks();
         if (record.isPresent() && !TransactionRecovery.isOf(record.get(), id)) {
+            List<LockedKey> locks = phase.add(outcomes.getLast()).locks(state.transaction());
             return TransactionRecovery.release(id, locks, Within.CLEAN_UP)
                     .then(released -> afterEarlier(state.certain(), id, record.get()));
         }
         boolean pending =
                 record.isPresent() && record.get().getState() == TransactRecord.State.PENDING;
-        if (pending && responses.areAccepted()) {
+        Protocol<ActionResponses> rounds =
+                pending
+                        ? phase.after(outcomes.getLast(), ActionResponses.hasCommitStep(begun))
+                        : new Done<>(phase.add(outcomes.getLast()));
+        return rounds.then(responses -> {
+            List<LockedKey> locks = responses.locks(state.transaction());
+            if (!pending || !responses.areAccepted()) {
+                return new Protocol.First<>(
+                        TransactionRecovery.abort(id, locks),
+                        unprepared(state, id, begun, responses));
+            }
             return new Protocol.Now<>(nowNanos ->
                     nowNanos - begunNanos < LIFE.toNanos()
-                            ? commit(state.certain(), id, responses)
-                            : abortAndRetry(state.certain(), id, "the attempt took too long"));
-        }
-        return new Protocol.First<>(abort(id, locks), unprepared(state, id, begun, responses));
+                            ? commit(state.certain(), id, phase, locks)
+                            : new Protocol.First<>(
+                                    TransactionRecovery.abort(id, locks),
+                                    retry(state.certain(), id, "the attempt took too long")));
+        });
     }
 
     /// Decides what follows an attempt that was aborted during the prepare phase.
@@ -213,43 +187,77 @@ public final class TransactionCoordinator {
         CoordinatorState known = begun instanceof StepOutcome.Answered ? state.certain() : state;
         if (failure.isEmpty()) {
             return responses.areAccepted()
-                    ? again(
-                            known.next(
-                                    id, 0, CoordinatorState.unavailable("the attempt was aborted")))
+                    ? retry(known, id, "the attempt was aborted")
                     : rejected(known, id, responses);
         }
-        TransactionOutcome outcome = withoutEffect(failure.get(), false);
+        return afterFailure(known, id, failure.get());
+    }
+
+    /// Decides what follows an attempt that a failed step has left without effect.
+    private Protocol<TransactionOutcome> afterFailure(
+            CoordinatorState state, TransactionId id, RequestFailure failure) {
+        TransactionOutcome outcome = withoutEffect(failure, false);
         // Each attempt writes log entries, so the caller backs off from a throughput limit.
         boolean overLimit =
-                failure.get().throttling().filter(each -> each.cause().isCapacity()).isPresent();
-        return !overLimit && RetryRules.mayRetry(failure.get(), Repeat.SAFE)
-                ? again(known.next(id, 0, outcome))
-                : end(known, outcome);
+                failure.throttling().filter(each -> each.cause().isCapacity()).isPresent();
+        return !overLimit && RetryRules.mayRetry(failure, Repeat.SAFE)
+                ? again(state.next(id, 0, outcome))
+                : end(state, outcome);
     }
 
     private Protocol<TransactionOutcome> commit(
-            CoordinatorState state, TransactionId id, ActionResponses responses) {
-        List<LockedKey> locks = responses.locks(state.transaction());
-        return Protocol.ask(new Step.Decide(id, true, locks), Within.DEADLINE)
-                .then(outcomes -> decided(state, id, responses, outcomes.getFirst()));
+            CoordinatorState state, TransactionId id, PreparePhase phase, List<LockedKey> locks) {
+        List<StepPart> rest = phase.rest();
+        Step step =
+                rest.isEmpty()
+                        ? new Step.Decide(id, true, locks)
+                        : new Step.Commit(id, rest, locks);
+        return Protocol.ask(step, Within.DEADLINE)
+                .then(outcomes -> {
+                    ActionResponses responses = phase.add(outcomes.subList(0, rest.size()));
+                    if (outcomes.getFirst() instanceof StepOutcome.Failed failed) {
+                        return undecided(state, id, locks, responses, failed);
+                    }
+                    Optional<TransactRecord> record =
+                            TransactionRecovery.record(outcomes.getFirst());
+                    if (record.isPresent()
+                            && record.get().getState() == TransactRecord.State.COMMITTED) {
+                        return committed(state, id, record.get(), responses.sizes());
+                    }
+                    return new Protocol.First<>(
+                            TransactionRecovery.abort(id, locks),
+                            record.isEmpty()
+                                    ? rejected(state, id, responses)
+                                    : retry(state, id, "the attempt was aborted"));
+                });
     }
 
-    private Protocol<TransactionOutcome> decided(
+    /// Continues after a commit step failed. If it may still take effect, only the record can tell
+    /// the outcome, and the locks must stay until it has.
+    private Protocol<TransactionOutcome> undecided(
             CoordinatorState state,
             TransactionId id,
+            List<LockedKey> locks,
             ActionResponses responses,
-            StepOutcome decided) {
-        if (decided instanceof StepOutcome.Failed failed) {
-            return failed.inDoubt()
-                    ? end(state, withoutEffect(failed.failure(), true))
-                    : abortAndRetry(state, id, failed.failure().message());
-        }
-        Optional<TransactRecord> record = TransactionRecovery.record(decided);
-        if (record.isEmpty() || record.get().getState() != TransactRecord.State.COMMITTED) {
-            return abortAndRetry(
-                    state, id, "the attempt took too long and was aborted by another router");
-        }
-        return committed(state, id, record.get(), responses.sizes());
+            StepOutcome.Failed failed) {
+        RequestFailure failure = failed.failure();
+        return Protocol.ask(new Step.Decide(id, false, locks), Within.DEADLINE)
+                .then(outcomes -> {
+                    Optional<TransactRecord> record =
+                            TransactionRecovery.record(outcomes.getFirst());
+                    if (record.isEmpty() && failed.inDoubt()) {
+                        return end(state, withoutEffect(failure, true));
+                    }
+                    if (record.isPresent()
+                            && record.get().getState() == TransactRecord.State.COMMITTED) {
+                        return committed(state, id, record.get(), responses.sizes());
+                    }
+                    return new Protocol.First<>(
+                            TransactionRecovery.abort(id, locks),
+                            isForTwoPhases(failure.code()) && !state.apart()
+                                    ? attempt(state.nextApart(id, true).certain())
+                                    : afterFailure(state, id, failure));
+                });
     }
 
     /// Reports the commit immediately, and resolves the items in the background.
@@ -270,41 +278,31 @@ public final class TransactionCoordinator {
                         end);
     }
 
-    private Protocol<TransactionOutcome> abortAndRetry(
+    private Protocol<TransactionOutcome> retry(
             CoordinatorState state, TransactionId id, String why) {
-        return new Protocol.First<>(
-                abort(id, state.transaction().locks()),
-                again(state.next(id, 0, CoordinatorState.unavailable(why))));
-    }
-
-    /// Aborts an attempt that this coordinator has not committed, and that no other can commit.
-    /// Recovery finishes whatever an unresponsive partition leaves undone.
-    private static Protocol<Boolean> abort(TransactionId id, List<LockedKey> locks) {
-        return Protocol.ask(new Step.Decide(id, false, locks), Within.CLEAN_UP)
-                .then(outcomes -> {
-                    Optional<TransactRecord> record =
-                            TransactionRecovery.record(outcomes.getFirst());
-                    if (record.isEmpty()) {
-                        // Release the other partitions' items even if the record is unreachable.
-                        return TransactionRecovery.release(id, locks, Within.CLEAN_UP);
-                    }
-                    return record.get().getState() == TransactRecord.State.ABORTED
-                            ? TransactionRecovery.carryOut(id, record.get(), locks, Within.CLEAN_UP)
-                            : new Done<>(false);
-                });
+        return again(state.next(id, 0, CoordinatorState.unavailable(why)));
     }
 
     /// A failed condition ends the transaction. Conflicts alone allow another attempt.
     private Protocol<TransactionOutcome> rejected(
             CoordinatorState state, TransactionId id, ActionResponses responses) {
         TransactionOutcome canceled = responses.canceled();
-        if (!responses.areConflictsOnly()) {
+        if (!responses.areConflictsOnly() || !isWithinBudget(state, responses)) {
             return end(state, canceled);
         }
         CoordinatorState next = state.next(id, 0, canceled);
         boolean waits = next.made() >= ATTEMPTS_MAX && responses.metStalledLock();
         return recoverAbandonedLocks(state.transaction(), responses, 0)
                 .then(done -> again(waits ? next.restarted() : next));
+    }
+
+    /// Only an attempt that could wait for all its locks uses up the budget. Stalled locks are no
+    /// sign of contention.
+    private boolean isWithinBudget(CoordinatorState state, ActionResponses responses) {
+        return state.made() == 0
+                || responses.outcomes().stream().noneMatch(ActionResponses::hasCommitStep)
+                || responses.metStalledLock()
+                || budget.tryRetry();
     }
 
     /// Recovers the abandoned transactions that lock the items, starting at index `from`.

@@ -106,6 +106,24 @@ public final class TransactionRecovery {
                                 : finish(id, within));
     }
 
+    /// Aborts an attempt that its coordinator knows can never commit, so the locks need not wait
+    /// for the record. Recovery finishes whatever an unresponsive partition leaves undone.
+    static Protocol<Boolean> abort(TransactionId id, List<LockedKey> locks) {
+        Step decide = new Step.Decide(id, false, locks);
+        return new Protocol.Ask<>(
+                locks.isEmpty()
+                        ? List.of(decide)
+                        : List.of(new Step.Resolve(id, false, locks, 0), decide),
+                Within.CLEAN_UP,
+                outcomes ->
+                        outcomes.stream()
+                                        .flatMap(List::stream)
+                                        .allMatch(StepOutcome.Answered.class::isInstance)
+                                ? new Protocol.Aside<>(
+                                        finish(id, Within.CLEAN_UP), new Done<>(true))
+                                : new Done<>(false));
+    }
+
     /// Releases the locks of an uncommitted attempt, leaving its items unchanged.
     static Protocol<Boolean> release(TransactionId id, List<LockedKey> locks, Within within) {
         return resolve(new Step.Resolve(id, false, locks, 0), within);

@@ -94,6 +94,36 @@ class NodeBatcherTest {
     }
 
     @Test
+    void aRequestThatWaitsForALockHoldsUpNothing() {
+        BatchScope.run(() -> send(1, 2));
+        send(3, 4);
+        calls.getFirst().answer(2);
+        calls.getFirst()
+                .end(
+                        1,
+                        new CallResult.Answered<>(
+                                WriteResponse.newBuilder().setWaiting(true).build()));
+        assertThat(results.get(1L)).isNotDone();
+
+        send(5);
+        calls.getFirst().answer(1);
+        assertThat(answer(1)).isEqualTo(1);
+        assertThat(sent()).containsExactly(List.of(1L, 2L), List.of(3L, 4L));
+    }
+
+    @Test
+    void cleanUpOfTransactionsHoldsUpNothing() {
+        WriteRequest.Builder resolve = request(1);
+        resolve.getStepBuilder().getResolveBuilder();
+        BatchScope.run(() -> {
+            var _ = batcher.send(resolve.build(), later);
+            send(2);
+        });
+        send(3);
+        assertThat(sent()).containsExactly(List.of(1L, 2L), List.of(3L));
+    }
+
+    @Test
     void ignoresAStaleTimer() {
         BatchScope.run(() -> send(1, 2));
         send(3, 4);

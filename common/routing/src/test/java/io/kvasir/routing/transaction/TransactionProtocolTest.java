@@ -6,27 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.error.Throttling;
-import io.kvasir.model.partition.Epoch;
-import io.kvasir.model.partition.PartitionId;
 import io.kvasir.proto.ItemCodec;
-import io.kvasir.proto.internal.v1.ReadResponse;
-import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.proto.internal.v1.TransactActionResult;
 import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactResponse;
 import io.kvasir.proto.internal.v1.TransactionId;
-import io.kvasir.routing.execute.KeyRead;
-import io.kvasir.routing.execute.ReadOutcome;
 import io.kvasir.routing.execute.call.LockSettler.Settlement;
 import io.kvasir.routing.execute.step.LockedKey;
 import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.StepPart;
-import io.kvasir.routing.request.ReadOptions;
-import io.kvasir.routing.transaction.SnapshotReads.Snapshot;
 import io.kvasir.routing.transaction.TransactionOutcome.Canceled;
 import io.kvasir.routing.transaction.TransactionOutcome.Committed;
 import io.kvasir.routing.transaction.TransactionOutcome.Failed;
@@ -50,6 +43,7 @@ class TransactionProtocolTest {
                     Optional.of(TransactActionResult.newBuilder().setLockVersion(5).build()));
 
     private final List<Step> asked = new ArrayList<>();
+    private Level level = Level.FIRST;
     private final Transaction transaction =
             new Transaction(
                     List.of(
@@ -128,37 +122,6 @@ class TransactionProtocolTest {
                 write(true, step -> number(step) < released ? conflict(stalledMs) : FINE));
         assertInstanceOf(
                 Canceled.class, write(true, step -> number(step) < released ? conflict(1) : FINE));
-    }
-
-    @Test
-    void aSnapshotReadWaitsForAStalledLockButFailsOnContention() {
-        assertInstanceOf(Snapshot.Taken.class, readLocked(TransactionRecovery.STALLED.toMillis()));
-        assertInstanceOf(Snapshot.Failed.class, readLocked(1));
-    }
-
-    /// Reads an item whose lock is released only after three times the limit of attempts.
-    private static Snapshot readLocked(long ageMs) {
-        Protocol<Snapshot> at =
-                SnapshotReads.read(List.of(new KeyRead(LOW, ReadOptions.STRONG, Optional.empty())));
-        for (int reads = 0; at instanceof Protocol.Read<Snapshot> read; reads++) {
-            ReadResponse.Builder reply = ReadResponse.newBuilder();
-            if (reads < 3 * SnapshotReads.ATTEMPTS_MAX) {
-                reply.addLocksBuilder().setAgeMs(ageMs);
-            }
-            at =
-                    read.following()
-                            .apply(
-                                    List.of(
-                                            new ReadOutcome.Done(
-                                                    StoredItem.getDefaultInstance(),
-                                                    new PartitionId(1),
-                                                    Epoch.FIRST,
-                                                    reply.build())));
-            if (at instanceof Protocol.Pause<Snapshot> pause) {
-                at = pause.following().apply(true);
-            }
-        }
-        return ((Protocol.Done<Snapshot>) at).value();
     }
 
     @Test
@@ -307,7 +270,8 @@ class TransactionProtocolTest {
                         .anyMatch(step ->
                                 step instanceof Step.Resolve resolve
                                         && !resolve.commit()
-                                        && resolve.locks().size() == 2));
+                                        && resolve.locks()
+                                                .equals(List.of(new LockedKey(HIGH, 5)))));
     }
 
     /// Item sizes are unknown at this step, so a batch could exceed a log entry and never arrive.
@@ -353,6 +317,87 @@ class TransactionProtocolTest {
                                         : failed(ErrorCode.UNAVAILABLE)));
     }
 
+    @Test
+    void itemsInTheRecordsPartitionAreNeverLocked() {
+        level = Level.COMMIT_STEP;
+        assertInstanceOf(Committed.class, write(false, this::fine));
+        assertEquals(List.of(HIGH), keys(Step.Prepare.class));
+        assertEquals(List.of(LOW), keys(Step.Commit.class));
+    }
+
+    @Test
+    void cancellationAlsoReportsTheConditionsInTheRecordsPartition() {
+        level = Level.COMMIT_STEP;
+        var outcome =
+                write(
+                        false,
+                        step ->
+                                step instanceof Step.Prepare
+                                        ? refused(ErrorCode.CONDITION_FAILED)
+                                        : fine(step));
+        assertTrue(
+                ((Canceled) outcome)
+                        .reasons().stream().allMatch(reason -> reason.code().isPresent()));
+        assertEquals(List.of(), keys(Step.Resolve.class));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WRONG_PARTITION", "LIMIT_EXCEEDED"})
+    void commitThatFitsNoSingleEntryFallsBackToLockingAllItems(ErrorCode refusal) {
+        level = Level.COMMIT_STEP;
+        assertInstanceOf(
+                Committed.class,
+                write(false, step -> step instanceof Step.Commit ? failed(refusal) : fine(step)));
+        assertEquals(List.of(HIGH, HIGH, LOW), keys(Step.Prepare.class));
+    }
+
+    @Test
+    void commitInDoubtReleasesNothingWithoutTheRecord() {
+        level = Level.COMMIT_STEP;
+        var lost =
+                new StepOutcome.Failed(RequestFailure.of(ErrorCode.WRONG_PARTITION, "split"), true);
+        var outcome =
+                write(
+                        false,
+                        step ->
+                                step instanceof Step.Commit || step instanceof Step.Decide
+                                        ? lost
+                                        : fine(step));
+        assertEquals(ErrorCode.OUTCOME_UNKNOWN, code(outcome));
+        assertEquals(List.of(), keys(Step.Resolve.class));
+    }
+
+    @Test
+    void lastingContentionUsesUpTheRetryBudget() {
+        level = Level.COMMIT_STEP;
+        var coordinator = new TransactionCoordinator(keys -> true, new SplittableRandom(1));
+        int calls = 200;
+        for (int i = 0; i < calls; i++) {
+            assertInstanceOf(
+                    Canceled.class, run(coordinator.write(transaction), step -> conflict(1)));
+        }
+        assertTrue(
+                asked.size()
+                        <= 2 * calls
+                                + RetryBudget.RETRIES_MAX
+                                + calls / RetryBudget.TRANSACTIONS_PER_RETRY);
+    }
+
+    private List<Bytes> keys(Class<? extends Step> kind) {
+        return asked.stream()
+                .filter(kind::isInstance)
+                .flatMap(step -> step.parts().stream())
+                .map(StepPart::key)
+                .toList();
+    }
+
+    private StepOutcome withLevel(StepOutcome outcome) {
+        return outcome instanceof StepOutcome.Answered(var reply, var action)
+                ? new StepOutcome.Answered(
+                        reply.toBuilder().setLevel(level.value()).build(), action)
+                : outcome;
+    }
+
     private TransactionOutcome write(boolean together, Function<Step, StepOutcome> answers) {
         return run(
                 new TransactionCoordinator(keys -> together, new SplittableRandom(1))
@@ -371,7 +416,7 @@ class TransactionProtocolTest {
                     List<List<StepOutcome>> outcomes = new ArrayList<>();
                     for (Step step : ask.steps()) {
                         asked.add(step);
-                        StepOutcome outcome = answers.apply(step);
+                        StepOutcome outcome = withLevel(answers.apply(step));
                         outcomes.add(step.parts().stream().map(part -> outcome).toList());
                     }
                     at = ask.following().apply(outcomes);
@@ -402,6 +447,7 @@ class TransactionProtocolTest {
                                     decide.commit()
                                             ? TransactRecord.State.COMMITTED
                                             : TransactRecord.State.ABORTED));
+            case Step.Commit commit -> recorded(own(commit, TransactRecord.State.COMMITTED));
             default -> FINE;
         };
     }

@@ -6,7 +6,7 @@ import java.util.List;
 /// A unit of evaluation on a leader: a write, a load, a transaction step or a global index feed
 /// step.
 public sealed interface Command permits WriteCommand, TransactionStep, FeedStep, LoadCommand {
-    /// The global keys that the partition must own.
+    /// The global keys that the partition must own, starting with those of its actions, in order.
     List<Bytes> keys();
 
     /// Whether the command sees expired items that are not yet deleted.

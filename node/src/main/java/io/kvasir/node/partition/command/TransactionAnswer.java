@@ -16,6 +16,14 @@ public sealed interface TransactionAnswer extends CommandOutcome {
         }
     }
 
+    /// The actions were executed, which committed the transaction.
+    record Committed(List<ActionResult> actions, TransactionRecord record)
+            implements TransactionAnswer {
+        public Committed {
+            actions = List.copyOf(actions);
+        }
+    }
+
     /// At least one action was rejected, so none was executed or prepared.
     record Refused(List<ActionResult> actions) implements TransactionAnswer {
         public Refused {

@@ -1,6 +1,7 @@
 package io.kvasir.node.partition.command;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.node.partition.transaction.LockedKey;
 import io.kvasir.node.partition.transaction.TransactionId;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ public sealed interface TransactionStep extends Command {
                 switch (this) {
                     case Execute execute -> execute.actions();
                     case Prepare prepare -> prepare.actions();
+                    case Commit commit -> commit.actions();
                     default -> List.of();
                 };
         return !actions.isEmpty() && actions.getFirst().command().withExpired();
@@ -42,8 +44,8 @@ public sealed interface TransactionStep extends Command {
         @Override
         public List<Bytes> keys() {
             List<Bytes> keys = new ArrayList<>(actions.size() + 1);
-            keys.add(transaction.home());
             actions.forEach(action -> keys.add(action.command().key()));
+            keys.add(transaction.home());
             return keys;
         }
 
@@ -113,6 +115,43 @@ public sealed interface TransactionStep extends Command {
         @Override
         public long observedVersion() {
             return commit ? locks.stream().mapToLong(LockedKey::version).max().orElse(0) : 0;
+        }
+    }
+
+    /// A step that executes the actions in the record's partition and commits, so their items are
+    /// never locked. If it rejects an action, it aborts.
+    ///
+    /// @param actions one of them is on the transaction's first item
+    /// @param locks the locks of all other items
+    record Commit(TransactionId transaction, List<Action> actions, List<LockedKey> locks)
+            implements TransactionStep {
+        public Commit {
+            actions = List.copyOf(actions);
+            locks = List.copyOf(locks);
+            if (actions.stream()
+                    .noneMatch(each -> each.command().key().equals(transaction.home()))) {
+                throw new InvalidArgumentException(
+                        "a commit must have the action on the transaction's first item");
+            }
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return actions.stream().map(action -> action.command().key()).toList();
+        }
+
+        @Override
+        public boolean startsWork() {
+            return true;
+        }
+
+        @Override
+        public long observedVersion() {
+            return decision(true).observedVersion();
+        }
+
+        public Decide decision(boolean commit) {
+            return new Decide(transaction, commit, locks);
         }
     }
 

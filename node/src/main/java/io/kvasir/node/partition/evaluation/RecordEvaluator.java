@@ -30,6 +30,11 @@ final class RecordEvaluator {
         return stored == null ? null : TransactionRecord.decode(key, stored);
     }
 
+    static boolean isPending(TransactionId id, Function<Bytes, @Nullable Bytes> view) {
+        TransactionRecord known = record(id, view);
+        return known != null && known.isOf(id) && known.state() == State.PENDING;
+    }
+
     private static TransactionRecord pendingRecord(TransactionStep.Begin begin, long nowMs) {
         return new TransactionRecord(
                 begin.transaction(),

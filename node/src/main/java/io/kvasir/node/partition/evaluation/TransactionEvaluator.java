@@ -36,6 +36,12 @@ public final class TransactionEvaluator {
         static StepEvaluation unchanged(TransactionAnswer answer) {
             return new StepEvaluation(answer, List.of());
         }
+
+        StepEvaluation and(List<Mutation> more) {
+            List<Mutation> all = new ArrayList<>(mutations);
+            all.addAll(more);
+            return new StepEvaluation(answer, all);
+        }
     }
 
     public static StepEvaluation evaluate(TransactionStep step, EvaluationContext context) {
@@ -45,8 +51,8 @@ public final class TransactionEvaluator {
             case TransactionStep.Execute execute -> execute(execute, context);
             case TransactionStep.Begin begin -> RecordEvaluator.begin(begin, nowMs, view);
             case TransactionStep.Prepare prepare -> prepare(prepare, context);
-            case TransactionStep.Decide decide ->
-                    RecordEvaluator.decide(decide, context.version(), nowMs, view);
+            case TransactionStep.Commit commit -> commit(commit, context);
+            case TransactionStep.Decide decide -> decide(decide, context);
             case TransactionStep.Resolve resolve -> resolve(resolve, context.version(), view);
             case TransactionStep.Finish finish -> RecordEvaluator.finish(finish, nowMs, view);
             case TransactionStep.Inspect inspect -> RecordEvaluator.inspect(inspect, nowMs, view);
@@ -68,22 +74,47 @@ public final class TransactionEvaluator {
         if (earlier != null) {
             return earlier;
         }
+        StepEvaluation actions = allOrNone(execute.actions(), context);
+        return actions.and(
+                actions.answer() instanceof TransactionAnswer.Accepted
+                        ? RecordEvaluator.executed(execute, nowMs)
+                        : RecordEvaluator.refused(execute, nowMs));
+    }
+
+    /// A rejection aborts the attempt, so that a late duplicate cannot commit it.
+    private static StepEvaluation commit(TransactionStep.Commit commit, EvaluationContext context) {
+        if (!RecordEvaluator.isPending(commit.transaction(), context.view())) {
+            return decide(commit.decision(false), context);
+        }
+        StepEvaluation actions = allOrNone(commit.actions(), context);
+        if (!(actions.answer() instanceof TransactionAnswer.Accepted(List<ActionResult> results))) {
+            return actions.and(decide(commit.decision(false), context).mutations());
+        }
+        StepEvaluation decided = decide(commit.decision(true), context);
+        var record = ((TransactionAnswer.Recorded) decided.answer()).record();
+        return new StepEvaluation(
+                        new TransactionAnswer.Committed(results, record), actions.mutations())
+                .and(decided.mutations());
+    }
+
+    private static StepEvaluation decide(TransactionStep.Decide decide, EvaluationContext context) {
+        return RecordEvaluator.decide(decide, context.version(), context.nowMs(), context.view());
+    }
+
+    private static StepEvaluation allOrNone(List<Action> actions, EvaluationContext context) {
         List<ActionResult> results = new ArrayList<>();
         List<Mutation> mutations = new ArrayList<>();
         boolean accepted = true;
-        for (Action action : execute.actions()) {
-            ActionEvaluation each = evaluate(action, context);
+        for (Action action : actions) {
+            ActionEvaluation each =
+                    evaluate(action, lock(action.command().key(), context.view()), context);
             accepted &= each.result() instanceof ActionResult.Fine;
             results.add(each.result());
             mutations.addAll(each.mutations());
         }
-        if (!accepted) {
-            return new StepEvaluation(
-                    new TransactionAnswer.Refused(results),
-                    RecordEvaluator.refused(execute, nowMs));
-        }
-        mutations.addAll(RecordEvaluator.executed(execute, nowMs));
-        return new StepEvaluation(new TransactionAnswer.Accepted(results), mutations);
+        return accepted
+                ? new StepEvaluation(new TransactionAnswer.Accepted(results), mutations)
+                : StepEvaluation.unchanged(new TransactionAnswer.Refused(results));
     }
 
     private static StepEvaluation prepare(
@@ -99,7 +130,7 @@ public final class TransactionEvaluator {
                         new ActionResult.Fine(0, size(held.prepared()), held.version(), List.of()));
                 continue;
             }
-            ActionEvaluation each = evaluate(action, context);
+            ActionEvaluation each = evaluate(action, held, context);
             accepted &= each.result() instanceof ActionResult.Fine;
             if (each.result() instanceof ActionResult.Fine fine) {
                 results.add(
@@ -130,9 +161,9 @@ public final class TransactionEvaluator {
         }
     }
 
-    private static ActionEvaluation evaluate(Action action, EvaluationContext context) {
+    private static ActionEvaluation evaluate(
+            Action action, @Nullable LockRecord held, EvaluationContext context) {
         WriteCommand command = action.command();
-        LockRecord held = lock(command.key(), context.view());
         if (held != null) {
             return ActionEvaluation.refused(
                     new ActionResult.Conflict(held.transaction(), held.ageMs(context.nowMs())));

@@ -58,6 +58,32 @@ class TransactionStepsTest {
     private long nowMs = 1_000;
 
     @Test
+    void commitExecutesItsActionsOnceWithTheRecordsVersion() {
+        TransactionId id = id(1, "first");
+        var commit =
+                new TransactionStep.Commit(id, List.of(put("new", Optional.empty())), List.of());
+        begin(id);
+        var committed =
+                assertInstanceOf(TransactionAnswer.Committed.class, evaluate(commit).answer());
+        assertEquals(State.COMMITTED, recorded(evaluate(commit).answer()).state());
+        assertEquals(committed.record().version(), stored().version());
+    }
+
+    @Test
+    void rejectedCommitStaysAbortedWhenItsItemIsReleased() {
+        TransactionId id = id(1, "first");
+        TransactionId holder = id(1, "holder");
+        var commit =
+                new TransactionStep.Commit(id, List.of(put("new", Optional.empty())), List.of());
+        begin(id);
+        LockedKey lock = prepare(holder, "held");
+        assertInstanceOf(TransactionAnswer.Refused.class, evaluate(commit).answer());
+        resolve(holder, lock);
+        assertEquals(State.ABORTED, recorded(evaluate(commit).answer()).state());
+        assertEquals("held", value());
+    }
+
+    @Test
     void attemptAbortedUnderAnotherAttemptsRecordNeverBegins() {
         TransactionId first = id(1, "first");
         TransactionId second = id(2, "second");

@@ -145,7 +145,9 @@ public final class PartitionCalls {
                 partition,
                 replicas.leader(partition, failures),
                 new Outgoing<>(
-                        unary(StorageGrpc.getTransactMethod()),
+                        isBatched(failures)
+                                ? NodeConnection::transact
+                                : unary(StorageGrpc.getTransactMethod()),
                         request,
                         true,
                         true,
@@ -273,6 +275,7 @@ public final class PartitionCalls {
         return settled(
                 attempt(partition, sent, strong, deadline, failures),
                 () -> attempt(partition, sent, strong, deadline, failures),
+                request.hasKeys(),
                 deadline,
                 SETTLEMENTS_MAX);
     }
@@ -331,9 +334,13 @@ public final class PartitionCalls {
 
     /// Applies the committed transactions behind the locks that a read encountered, and repeats the
     /// read. If a decision is unknown the read fails, because its result may be stale.
+    ///
+    /// @param sameKeys a repetition covers no further keys. Any new lock then belongs to a
+    ///   transaction that commits after the read began, so the read is ordered before it.
     private CompletableFuture<Attempt<ReadResponse>> settled(
             CompletableFuture<Attempt<ReadResponse>> reading,
             Supplier<CompletableFuture<Attempt<ReadResponse>>> again,
+            boolean sameKeys,
             Deadline deadline,
             int left) {
         return reading.thenCompose(attempt -> {
@@ -352,7 +359,15 @@ public final class PartitionCalls {
                     .thenCompose(settlement ->
                             switch (settlement) {
                                 case HIDE_NOTHING -> CompletableFuture.completedFuture(attempt);
-                                case CARRIED_OUT -> settled(again.get(), again, deadline, left - 1);
+                                case CARRIED_OUT ->
+                                        sameKeys
+                                                ? again.get()
+                                                : settled(
+                                                        again.get(),
+                                                        again,
+                                                        false,
+                                                        deadline,
+                                                        left - 1);
                                 case NOT_KNOWN ->
                                         CompletableFuture.completedFuture(unresolvedLock());
                             });

@@ -3,6 +3,7 @@ package io.kvasir.routing.execute.step;
 import io.kvasir.model.Bytes;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.TransactBegin;
+import io.kvasir.proto.internal.v1.TransactCommit;
 import io.kvasir.proto.internal.v1.TransactDecide;
 import io.kvasir.proto.internal.v1.TransactExecute;
 import io.kvasir.proto.internal.v1.TransactFinish;
@@ -47,7 +48,7 @@ public sealed interface Step {
                             .setFingerprint(fingerprint)
                             .setClientToken(clientToken);
             group.forEach(part -> part.action().ifPresent(step::addActions));
-            return of(transaction).setExecute(step);
+            return of(transaction).setExecute(step).setWaits(true);
         }
 
         @Override
@@ -69,12 +70,37 @@ public sealed interface Step {
         }
     }
 
-    record Prepare(TransactionId transaction, List<StepPart> parts) implements Step {
+    /// Only the request with the last part waits for locks. Any other would wait while its attempt
+    /// locks lower keys, which could deadlock.
+    ///
+    /// @param parts in descending key order
+    record Prepare(TransactionId transaction, List<StepPart> parts, boolean waits) implements Step {
         @Override
         public TransactRequest.Builder request(List<StepPart> group) {
             TransactPrepare.Builder step = TransactPrepare.newBuilder();
             group.forEach(part -> part.action().ifPresent(step::addActions));
-            return of(transaction).setPrepare(step);
+            return of(transaction)
+                    .setPrepare(step)
+                    .setWaits(waits && group.getLast().key().equals(parts.getLast().key()));
+        }
+    }
+
+    /// The decision to commit, with the actions in the record's partition. Fails like `Execute`.
+    ///
+    /// @param locks the locks of all other items
+    record Commit(TransactionId transaction, List<StepPart> parts, List<LockedKey> locks)
+            implements Step {
+        @Override
+        public TransactRequest.Builder request(List<StepPart> group) {
+            TransactCommit.Builder step = TransactCommit.newBuilder();
+            group.forEach(part -> part.action().ifPresent(step::addActions));
+            locks.forEach(lock -> step.addLocks(wire(lock)));
+            return of(transaction).setCommit(step).setWaits(true);
+        }
+
+        @Override
+        public boolean whole() {
+            return true;
         }
     }
 

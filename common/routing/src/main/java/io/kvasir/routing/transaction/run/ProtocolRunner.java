@@ -1,119 +1,113 @@
 package io.kvasir.routing.transaction.run;
 
+import io.grpc.Context;
 import io.grpc.Deadline;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.TransactionSteps;
 import io.kvasir.routing.retry.Backoff;
+import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.routing.transaction.Protocol;
 import io.kvasir.routing.transaction.Protocol.Within;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// An interpreter that performs a protocol's effects on the calling virtual thread.
+/// A non-blocking interpreter of a protocol's effects. A protocol continues on the thread that
+/// delivers its responses, so transactions that got them together send their next steps together.
 final class ProtocolRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(ProtocolRunner.class);
     private static final Duration CLEAN_UP = Duration.ofSeconds(10);
 
     private final Execution execution;
     private final TransactionSteps steps;
     private final Backoff backoff;
-    private final Executor background;
     private final RandomGenerator random;
 
-    /// @param background runs the work that callers do not wait for
     ProtocolRunner(
-            Execution execution,
-            TransactionSteps steps,
-            Backoff backoff,
-            Executor background,
-            RandomGenerator random) {
+            Execution execution, TransactionSteps steps, Backoff backoff, RandomGenerator random) {
         this.execution = execution;
         this.steps = steps;
         this.backoff = backoff;
-        this.background = background;
         this.random = random;
     }
 
-    <T> T run(Protocol<T> protocol, Deadline deadline) {
-        Protocol<T> at = protocol;
-        while (true) {
-            switch (at) {
-                case Protocol.Done<T>(T value) -> {
-                    return value;
-                }
-                case Protocol.Ask<T> ask ->
-                        at = ask.following().apply(asked(ask.steps(), until(ask, deadline)));
-                case Protocol.Read<T> read ->
-                        at = read.following().apply(execution.read(read.keys(), deadline).join());
-                case Protocol.Pause<T> pause ->
-                        at = pause.following().apply(paused(pause.failures(), deadline));
-                case Protocol.Now<T> now -> at = now.following().apply(System.nanoTime());
-                case Protocol.Aside<T> aside -> {
-                    background.execute(() -> {
-                        var unused = run(aside.aside(), cleanUp());
-                    });
-                    at = aside.following();
-                }
-                case Protocol.First<T> first -> {
-                    awaitWithin(first.first(), deadline);
-                    at = first.following();
-                }
-            }
-        }
-    }
-
-    private void awaitWithin(Protocol<Boolean> first, Deadline deadline) {
+    /// Runs outside the caller's gRPC context, whose cancellation would leave locks behind.
+    <T> CompletableFuture<T> run(Protocol<T> protocol, Deadline deadline) {
+        Context caller = Context.ROOT.attach();
         try {
-            var unused =
-                    CompletableFuture.supplyAsync(() -> run(first, cleanUp()), background)
-                            .get(
-                                    Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS)),
-                                    TimeUnit.NANOSECONDS);
-        } catch (TimeoutException | RejectedExecutionException late) {
-            // The cleanup continues in the background, or recovery does it after a shutdown.
-            return;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a transaction could not be cleaned up", e);
+            return switch (protocol) {
+                case Protocol.Done<T>(T value) -> CompletableFuture.completedFuture(value);
+                case Protocol.Ask<T> ask ->
+                        then(
+                                send(
+                                        ask.steps(),
+                                        ask.within() == Within.CLEAN_UP ? cleanUp() : deadline),
+                                ask.following(),
+                                deadline);
+                case Protocol.Read<T> read ->
+                        then(execution.read(read.keys(), deadline), read.following(), deadline);
+                case Protocol.Pause<T> pause ->
+                        then(pause(pause.failures(), deadline), pause.following(), deadline);
+                case Protocol.Now<T> now -> run(now.following().apply(System.nanoTime()), deadline);
+                case Protocol.Aside<T> aside -> {
+                    var unused = inBackground(aside.aside());
+                    yield run(aside.following(), deadline);
+                }
+                case Protocol.First<T> first ->
+                        then(
+                                inBackground(first.first())
+                                        .completeOnTimeout(
+                                                false,
+                                                deadline.timeRemaining(TimeUnit.NANOSECONDS),
+                                                TimeUnit.NANOSECONDS),
+                                done -> first.following(),
+                                deadline);
+            };
+        } finally {
+            Context.ROOT.detach(caller);
         }
     }
 
-    private List<List<StepOutcome>> asked(List<Step> asked, Deadline deadline) {
-        List<CompletableFuture<List<StepOutcome>>> sent = new ArrayList<>(asked.size());
-        asked.forEach(step -> sent.add(steps.send(step, deadline)));
-        return sent.stream().map(CompletableFuture::join).toList();
+    private <E, T> CompletableFuture<T> then(
+            CompletableFuture<E> effect, Function<E, Protocol<T>> following, Deadline deadline) {
+        return effect.thenCompose(result -> run(following.apply(result), deadline));
     }
 
-    private static Deadline until(Protocol.Ask<?> ask, Deadline deadline) {
-        return ask.within() == Within.CLEAN_UP ? cleanUp() : deadline;
+    private CompletableFuture<Boolean> inBackground(Protocol<Boolean> protocol) {
+        return run(protocol, cleanUp())
+                .exceptionally(bug -> {
+                    LOG.error("A transaction could not be cleaned up; recovery will end it", bug);
+                    return false;
+                });
+    }
+
+    private CompletableFuture<List<List<StepOutcome>>> send(List<Step> asked, Deadline deadline) {
+        List<CompletableFuture<List<StepOutcome>>> sent = new ArrayList<>(asked.size());
+        BatchScope.run(() -> asked.forEach(step -> sent.add(steps.send(step, deadline))));
+        return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
+                .thenApply(all -> sent.stream().map(CompletableFuture::join).toList());
     }
 
     private static Deadline cleanUp() {
         return Deadline.after(CLEAN_UP.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// @return whether there is time left
-    private boolean paused(int failures, Deadline deadline) {
+    /// @return completes with whether there is time left
+    private CompletableFuture<Boolean> pause(int failures, Deadline deadline) {
         long nanos = backoff.pauseNanos(failures, random);
-        if (deadline.timeRemaining(TimeUnit.NANOSECONDS) <= nanos) {
-            return false;
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        if (deadline.timeRemaining(TimeUnit.NANOSECONDS) <= nanos
+                || !execution.after(nanos, () -> over.complete(true))) {
+            over.complete(false);
         }
-        try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        return over;
     }
 }

@@ -33,7 +33,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The routing core's transaction service. Each transaction runs on its own virtual thread.
+/// The routing core's transaction service.
 public final class Transactions implements LockSettler {
     private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
     private static final Duration SWEEP_DEADLINE = Duration.ofSeconds(30);
@@ -56,24 +56,22 @@ public final class Transactions implements LockSettler {
         this.threads = threads;
         this.steps = new TransactionSteps(execution);
         this.coordinator = new TransactionCoordinator(steps::areTogether, random);
-        this.runner = new ProtocolRunner(execution, steps, backoff, threads, random);
+        this.runner = new ProtocolRunner(execution, steps, backoff, random);
     }
 
     public CompletableFuture<TransactionOutcome> write(Transaction transaction, Deadline deadline) {
-        return CompletableFuture.supplyAsync(
-                () -> runner.run(coordinator.write(transaction), deadline), threads);
+        return runner.run(coordinator.write(transaction), deadline);
     }
 
     /// @return one outcome for each read, in order; fails with TRANSACTION_CONFLICT under
     ///   contention
     public CompletableFuture<List<ReadOutcome.Done>> read(List<KeyRead> keys, Deadline deadline) {
-        return CompletableFuture.supplyAsync(
-                () ->
-                        switch (runner.run(SnapshotReads.read(keys), deadline)) {
+        return runner.run(SnapshotReads.read(keys), deadline)
+                .thenApply(snapshot ->
+                        switch (snapshot) {
                             case Snapshot.Taken taken -> taken.items();
                             case Snapshot.Failed failed -> throw failed.failure().toException();
-                        },
-                threads);
+                        });
     }
 
     @Override
@@ -84,9 +82,10 @@ public final class Transactions implements LockSettler {
                     for (Lock lock : locks) {
                         Settlement one =
                                 runner.run(
-                                        TransactionRecovery.settle(
-                                                lock.getTransaction(), key(lock)),
-                                        deadline);
+                                                TransactionRecovery.settle(
+                                                        lock.getTransaction(), key(lock)),
+                                                deadline)
+                                        .join();
                         if (one == Settlement.NOT_KNOWN) {
                             return one;
                         }
@@ -158,7 +157,7 @@ public final class Transactions implements LockSettler {
             return Recovery.PARTLY;
         }
         Deadline own = Deadline.after(RECOVERY_DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
-        return runner.run(TransactionRecovery.recover(id, locked), deadline.minimum(own));
+        return runner.run(TransactionRecovery.recover(id, locked), deadline.minimum(own)).join();
     }
 
     private static Bytes home(TransactionId id) {

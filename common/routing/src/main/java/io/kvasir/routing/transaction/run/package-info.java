@@ -1,5 +1,5 @@
-/// The runtime of the transaction protocol, which supplies virtual threads, the clock and
-/// randomness, and sends its steps to partitions.
+/// The runtime of the transaction protocol, which supplies timers, the clock and randomness, and
+/// sends its steps to partitions.
 @NullMarked
 package io.kvasir.routing.transaction.run;
 

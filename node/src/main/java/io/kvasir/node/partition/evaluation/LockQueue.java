@@ -1,0 +1,140 @@
+package io.kvasir.node.partition.evaluation;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.node.partition.command.Command;
+import io.kvasir.node.partition.command.TransactionAnswer;
+import io.kvasir.node.partition.command.TransactionAnswer.ActionResult;
+import io.kvasir.node.partition.command.TransactionStep;
+import io.kvasir.node.partition.command.WriteOutcome;
+import io.kvasir.node.partition.transaction.LockRecord;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// A leader's bounded queue of operations that wait for locked items (decision 45). A waiter has
+/// had no effect and is evaluated again when it leaves, so to the protocol it is a delayed message.
+///
+/// An operation waits for its highest unavailable key, and reserves its keys above that against
+/// prepares. Otherwise one with several busy keys might never find them all free. Every wait is
+/// thus for a key below all that the waiter holds, which rules out deadlocks.
+///
+/// @param <T> an operation
+public final class LockQueue<T> {
+    /// The longest wait, and the age from which a lock is not worth waiting for. It is well below
+    /// the routers' timeout for one attempt.
+    public static final Duration WAIT_MAX = Duration.ofMillis(500);
+
+    static final int WAITERS_MAX = 256;
+
+    /// @param locks whether the operation will lock its items
+    private record Waiter<T>(
+            T operation, Bytes awaited, List<Bytes> reserved, boolean locks, long untilNanos) {}
+
+    private final List<Waiter<T>> waiters = new ArrayList<>();
+    private final Map<Bytes, Integer> reservations = new HashMap<>();
+
+    /// Queues an operation if only recent locks or reservations are in its way, and there is space.
+    ///
+    /// @return whether it waits; the caller must then discard the evaluation
+    public boolean offer(
+            T operation, Command command, Commands.Result evaluation, long untilNanos) {
+        List<ActionResult> results =
+                switch (evaluation.outcome()) {
+                    case WriteOutcome.Conflicted lock ->
+                            List.of(new ActionResult.Conflict(lock.holder(), lock.ageMs()));
+                    case TransactionAnswer.Refused refused -> refused.actions();
+                    case TransactionAnswer.Accepted accepted
+                            when !reservations.isEmpty() && !evaluation.mutations().isEmpty() ->
+                            accepted.actions();
+                    default -> List.of();
+                };
+        if (results.isEmpty()
+                || waiters.size() >= WAITERS_MAX
+                || !results.stream().allMatch(LockQueue::isWorthWaiting)) {
+            return false;
+        }
+        boolean locks = command instanceof TransactionStep.Prepare;
+        List<Bytes> keys = command.keys();
+        List<Bytes> unavailable = new ArrayList<>();
+        for (int i = 0; i < results.size(); i++) {
+            if (results.get(i) instanceof ActionResult.Conflict
+                    || (locks && reservations.containsKey(keys.get(i)))) {
+                unavailable.add(keys.get(i));
+            }
+        }
+        if (unavailable.isEmpty()) {
+            return false;
+        }
+        Bytes awaited = Collections.max(unavailable);
+        List<Bytes> reserved = keys.stream().filter(key -> key.compareTo(awaited) > 0).toList();
+        reserved.forEach(key -> reservations.merge(key, 1, Integer::sum));
+        waiters.add(new Waiter<>(operation, awaited, reserved, locks, untilNanos));
+        return true;
+    }
+
+    private static boolean isWorthWaiting(ActionResult result) {
+        return result instanceof ActionResult.Conflict lock
+                ? lock.ageMs() < WAIT_MAX.toMillis()
+                : result instanceof ActionResult.Fine;
+    }
+
+    /// Removes the waiters for the locks that these mutations release.
+    public List<T> releasedBy(List<Mutation> mutations) {
+        if (waiters.isEmpty()) {
+            return List.of();
+        }
+        Set<Bytes> released = new HashSet<>();
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.Delete(Bytes key, _) && LockRecord.isLockKey(key)) {
+                released.add(Space.inner(key));
+            }
+        }
+        return released.isEmpty()
+                ? List.of()
+                : remove(waiter -> released.contains(waiter.awaited()));
+    }
+
+    /// Removes the waiters whose time is over.
+    public List<T> expiredAt(long nowNanos) {
+        return remove(waiter -> waiter.untilNanos() - nowNanos <= 0);
+    }
+
+    /// Removes all waiters.
+    public List<T> drain() {
+        return remove(_ -> true);
+    }
+
+    public boolean isEmpty() {
+        return waiters.isEmpty();
+    }
+
+    /// Also removes the operations that wait for the reservations of removed ones.
+    ///
+    /// @return the order of evaluation: first those that take no lock, since all of them can pass,
+    ///   and otherwise the oldest first
+    private List<T> remove(Predicate<Waiter<T>> due) {
+        List<Waiter<T>> removed = new ArrayList<>();
+        waiters.removeIf(waiter -> due.test(waiter) && removed.add(waiter));
+        for (int i = 0; i < removed.size(); i++) {
+            for (Bytes key : removed.get(i).reserved()) {
+                if (reservations.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1)
+                        == null) {
+                    waiters.removeIf(waiter -> waiter.awaited().equals(key) && removed.add(waiter));
+                }
+            }
+        }
+        removed.sort(
+                Comparator.<Waiter<T>, Boolean>comparing(Waiter::locks)
+                        .thenComparingLong(Waiter::untilNanos));
+        return removed.stream().map(Waiter::operation).toList();
+    }
+}
