@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,6 +168,22 @@ class BackupAndReplicaCommandsIT {
                             .containsPattern("replica eu-west-1 +ACTIVE, lag \\d+ ms, 0 conflicts");
                 });
         assertThat(ok(HOME, "table replica remove Carts " + OTHER)).doesNotContain(OTHER);
+    }
+
+    @Test
+    @Tag("soak")
+    void removalOutlivesItsTimeLimit() {
+        ok(HOME, "table create Slow -p id");
+        assertThat(run(HOME, "table replica add Slow --time-limit 0 " + OTHER).status())
+                .isEqualTo(2);
+        ok(HOME, "table replica add Slow " + OTHER);
+        KvasirProcess.ok("link", "cut", OTHER, "--dir=" + folder);
+        Ran removal = run(OTHER, "table replica remove Slow --time-limit 1 " + OTHER);
+        KvasirProcess.ok("link", "heal", "--dir=" + folder);
+
+        assertThat(removal.status()).as("%s", removal).isEqualTo(4);
+        assertThat(removal.err()).contains("--time-limit");
+        await().atMost(TIMEOUT).until(() -> !ok(HOME, "table replica list Slow").contains(OTHER));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.kvasir.cli.cluster;
 
+import io.grpc.Deadline;
+import io.kvasir.cli.option.WaitLimit;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ClusterAdmin;
 import io.kvasir.client.KvasirException;
@@ -16,10 +18,10 @@ record DrainWait(ClusterAdmin admin, String node, Screen screen) {
     private static final int CONSECUTIVE_FAILURES_MAX = 5;
 
     /// @return the exit status
-    int run() throws InterruptedException {
+    int run(Deadline end) throws InterruptedException {
         String shown = "";
         int failures = 0;
-        while (true) {
+        do {
             try {
                 DescribeClusterResponse cluster = admin.describe();
                 Optional<NodeStatus> status =
@@ -59,7 +61,8 @@ record DrainWait(ClusterAdmin admin, String node, Screen screen) {
                 }
             }
             Thread.sleep(POLL);
-        }
+        } while (!end.isExpired());
+        return WaitLimit.exceeded(screen, "the drain of " + node);
     }
 
     private int fail(String reason) {

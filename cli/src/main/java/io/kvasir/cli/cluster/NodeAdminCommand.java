@@ -2,6 +2,7 @@ package io.kvasir.cli.cluster;
 
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
+import io.kvasir.cli.option.WaitLimit;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ClusterAdmin;
 import io.kvasir.client.KvasirClient;
@@ -52,13 +53,17 @@ public abstract class NodeAdminCommand implements Callable<Integer> {
                         "Wait until the node holds no replica; fail if its replicas have nowhere to go.")
         private boolean waits;
 
+        @Mixin private WaitLimit limit;
+
         public Drain(Screen screen) {
             super(screen);
         }
 
         @Override
         int run(ClusterAdmin admin, String id, Screen to) throws InterruptedException {
-            return waits ? new DrainWait(admin, id, to).run() : super.run(admin, id, to);
+            return waits
+                    ? new DrainWait(admin, id, to).run(limit.start())
+                    : super.run(admin, id, to);
         }
 
         @Override

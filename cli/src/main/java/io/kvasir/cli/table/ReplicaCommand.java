@@ -1,11 +1,13 @@
 package io.kvasir.cli.table;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.grpc.Deadline;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Confirmation;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
+import io.kvasir.cli.option.WaitLimit;
 import io.kvasir.cli.terminal.ProgressDisplay;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
@@ -41,6 +43,7 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND")
 public final class ReplicaCommand {
     private static final Duration POLL = Duration.ofMillis(200);
+
     private static final String NO_WAIT = "Return once the change is accepted.";
 
     private final Screen screen;
@@ -58,6 +61,7 @@ public final class ReplicaCommand {
             mixinStandardHelpOptions = true)
     int add(
             @Mixin Connection connection,
+            @Mixin WaitLimit limit,
             @Mixin Output output,
             @Parameters(index = "0", paramLabel = "TABLE") String table,
             @Parameters(index = "1..*", arity = "1..*", paramLabel = "REGION") List<String> regions,
@@ -71,6 +75,7 @@ public final class ReplicaCommand {
             throws IOException, InterruptedException {
         try (KvasirClient client = connection.open()) {
             TableReplicas replicas = client.replicas(table);
+            Deadline end = limit.start();
             if (strong) {
                 return print(output, replicas.addStrong(regions));
             }
@@ -78,12 +83,10 @@ public final class ReplicaCommand {
             for (String region : regions) {
                 state = replicas.add(region);
                 if (!noWait) {
-                    state =
-                            await(
-                                    replicas,
-                                    state,
-                                    region,
-                                    each -> each.getState() == TableReplica.State.CREATING);
+                    state = await(replicas, state, region, ReplicaCommand::isCreating, end);
+                    if (find(state, region).filter(ReplicaCommand::isCreating).isPresent()) {
+                        return WaitLimit.exceeded(screen, "the copy to " + region);
+                    }
                     if (find(state, region)
                             .filter(each -> each.getState() == TableReplica.State.ACTIVE)
                             .isEmpty()) {
@@ -108,6 +111,7 @@ public final class ReplicaCommand {
             @Mixin Connection connection,
             @Mixin Output output,
             @Mixin Confirmation confirmation,
+            @Mixin WaitLimit limit,
             @Parameters(index = "0", paramLabel = "TABLE") String table,
             @Parameters(
                             index = "1..*",
@@ -137,21 +141,28 @@ public final class ReplicaCommand {
                 return 1;
             }
             TableReplicas replicas = client.replicas(table);
+            Deadline end = limit.start();
             ReplicasResponse state =
                     force
                             ? replicas.removeLost(regions.getFirst())
                             : replicas.remove(regions.toArray(String[]::new));
-            return print(
-                    output, noWait ? state : await(replicas, state, regions.getFirst(), _ -> true));
+            if (!noWait) {
+                state = await(replicas, state, regions.getFirst(), _ -> true, end);
+                if (find(state, regions.getFirst()).isPresent()) {
+                    return WaitLimit.exceeded(screen, "the removal of " + regions.getFirst());
+                }
+            }
+            return print(output, state);
         }
     }
 
-    /// Waits while the region is listed and its replica is pending.
+    /// Waits while the region is listed and its replica is pending, at most until the deadline.
     private ReplicasResponse await(
             TableReplicas replicas,
             ReplicasResponse first,
             String region,
-            Predicate<TableReplica> isPending)
+            Predicate<TableReplica> isPending,
+            Deadline end)
             throws IOException, InterruptedException {
         AtomicReference<String> line = new AtomicReference<>("");
         return ProgressDisplay.showing(
@@ -159,7 +170,7 @@ public final class ReplicaCommand {
                 () -> "waiting for " + region + ": " + line,
                 () -> {
                     ReplicasResponse state = first;
-                    while (find(state, region).filter(isPending).isPresent()) {
+                    while (find(state, region).filter(isPending).isPresent() && !end.isExpired()) {
                         line.set(TableStatus.shown(find(state, region).orElseThrow()));
                         Thread.sleep(POLL);
                         try {
@@ -170,6 +181,10 @@ public final class ReplicaCommand {
                     }
                     return state;
                 });
+    }
+
+    private static boolean isCreating(TableReplica replica) {
+        return replica.getState() == TableReplica.State.CREATING;
     }
 
     private static Optional<TableReplica> find(ReplicasResponse state, String region) {
