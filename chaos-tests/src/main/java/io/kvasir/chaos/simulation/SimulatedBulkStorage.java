@@ -128,7 +128,7 @@ final class SimulatedBulkStorage implements BulkStorage {
                 region.result(
                                 region.holder(command.key())
                                         .proposer()
-                                        .load(List.of(command), region.deadlineNanos()))
+                                        .load(List.of(command), region.deadlineNanos(), null))
                         .getFirst();
         if (!(outcome instanceof LoadCommand.Loaded(LoadOutcome loaded))) {
             throw RegionRun.failure(outcome.toString());

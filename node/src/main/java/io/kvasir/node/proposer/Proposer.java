@@ -161,8 +161,10 @@ public final class Proposer {
 
     /// @return completes with one outcome per command, never exceptionally
     public CompletableFuture<List<CommandOutcome>> load(
-            List<LoadCommand> commands, long deadlineNanos) {
-        return submitted(commands, deadlineNanos, null).thenApply(Submission.Reply::outcomes);
+            List<LoadCommand> commands, long deadlineNanos, @Nullable LockWait wait) {
+        return submitted(commands, deadlineNanos, wait)
+                .thenApply(
+                        reply -> reply.outcomes().stream().map(WriteFailures::ofConflict).toList());
     }
 
     private CompletableFuture<Submission.Reply> submitted(

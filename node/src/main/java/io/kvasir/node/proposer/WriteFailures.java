@@ -2,6 +2,7 @@ package io.kvasir.node.proposer;
 
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.Throttling;
+import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.WriteOutcome;
 import java.time.Duration;
 
@@ -36,6 +37,14 @@ final class WriteFailures {
                 "the write and its index, stream and token records exceed "
                         + bytesMax
                         + " bytes, the limit of one log entry; nothing happened");
+    }
+
+    /// Converts a conflict to a plain failure, and leaves other outcomes unchanged.
+    static CommandOutcome ofConflict(CommandOutcome outcome) {
+        return outcome instanceof WriteOutcome.Conflicted
+                ? WriteOutcome.Failed.of(
+                        ErrorCode.TRANSACTION_CONFLICT, "Transaction is ongoing for the item")
+                : outcome;
     }
 
     static WriteOutcome rejected(String reason) {

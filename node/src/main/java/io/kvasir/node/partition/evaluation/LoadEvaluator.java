@@ -2,7 +2,6 @@ package io.kvasir.node.partition.evaluation;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Safeguard;
-import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.node.partition.bulk.Tombstones;
 import io.kvasir.node.partition.command.LoadCommand;
@@ -10,6 +9,7 @@ import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.KeyState;
 import io.kvasir.node.partition.format.Stamp;
 import io.kvasir.node.partition.format.StoredItem;
+import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.internal.v1.LoadOutcome;
@@ -24,10 +24,11 @@ final class LoadEvaluator {
     private LoadEvaluator() {}
 
     static Commands.Result evaluate(LoadCommand load, EvaluationContext context) {
-        if (context.locks() && TransactionEvaluator.lock(load.key(), context.view()) != null) {
+        LockRecord held =
+                context.locks() ? TransactionEvaluator.lock(load.key(), context.view()) : null;
+        if (held != null) {
             return new Commands.Result(
-                    WriteOutcome.Failed.of(
-                            ErrorCode.TRANSACTION_CONFLICT, "Transaction is ongoing for the item"),
+                    new WriteOutcome.Conflicted(held.transaction(), held.ageMs(context.nowMs())),
                     List.of());
         }
         LoadOutcome outcome =

@@ -19,6 +19,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.node.partition.BulkRules;
 import io.kvasir.node.partition.command.LoadCommand;
+import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.evaluation.ItemChanges;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.format.KeyState;
@@ -135,7 +136,7 @@ class LastWriterWinsTest {
     @Test
     void rejectsLockedItemAndOtherGeneration() {
         leader.prepare(put(1, "a"));
-        assertThat(leader.failure(remote(1, start, 3))).isEqualTo(ErrorCode.TRANSACTION_CONFLICT);
+        assertThat(leader.run(remote(1, start, 3))).isInstanceOf(WriteOutcome.Conflicted.class);
         assertThat(
                         leader.failure(
                                 new LoadCommand(

@@ -1,5 +1,6 @@
 package io.kvasir.routing.execute.call;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -48,6 +49,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The sender of single attempts to partitions. It picks the replica and learns about leaders,
 /// ranges and lag from the responses.
@@ -275,7 +277,7 @@ public final class PartitionCalls {
         return settled(
                 attempt(partition, sent, strong, deadline, failures),
                 () -> attempt(partition, sent, strong, deadline, failures),
-                request.hasKeys(),
+                null,
                 deadline,
                 SETTLEMENTS_MAX);
     }
@@ -335,12 +337,13 @@ public final class PartitionCalls {
     /// Applies the committed transactions behind the locks that a read encountered, and repeats the
     /// read. If a decision is unknown the read fails, because its result may be stale.
     ///
-    /// @param sameKeys a repetition covers no further keys. Any new lock then belongs to a
-    ///   transaction that commits after the read began, so the read is ordered before it.
+    /// @param settledTo the last key of the previous response, empty if that covered the whole
+    ///   request. Locks up to there belong to transactions that commit after the read began, so the
+    ///   read is ordered before them.
     private CompletableFuture<Attempt<ReadResponse>> settled(
             CompletableFuture<Attempt<ReadResponse>> reading,
             Supplier<CompletableFuture<Attempt<ReadResponse>>> again,
-            boolean sameKeys,
+            @Nullable ByteString settledTo,
             Deadline deadline,
             int left) {
         return reading.thenCompose(attempt -> {
@@ -350,24 +353,26 @@ public final class PartitionCalls {
             if (!locked) {
                 return CompletableFuture.completedFuture(attempt);
             }
+            ReadResponse reply = ((Attempt.Answered<ReadResponse>) attempt).reply();
+            if (settledTo != null
+                    && (settledTo.isEmpty() || settledTo.equals(reply.getLastKey()))) {
+                return CompletableFuture.completedFuture(attempt);
+            }
             if (left == 0) {
                 return CompletableFuture.completedFuture(unresolvedLock());
             }
-            var locks = ((Attempt.Answered<ReadResponse>) attempt).reply().getLocksList();
             return lockSettler
-                    .settle(locks, deadline)
+                    .settle(reply.getLocksList(), deadline)
                     .thenCompose(settlement ->
                             switch (settlement) {
                                 case HIDE_NOTHING -> CompletableFuture.completedFuture(attempt);
                                 case CARRIED_OUT ->
-                                        sameKeys
-                                                ? again.get()
-                                                : settled(
-                                                        again.get(),
-                                                        again,
-                                                        false,
-                                                        deadline,
-                                                        left - 1);
+                                        settled(
+                                                again.get(),
+                                                again,
+                                                reply.getLastKey(),
+                                                deadline,
+                                                left - 1);
                                 case NOT_KNOWN ->
                                         CompletableFuture.completedFuture(unresolvedLock());
                             });

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// their new owners, until all keys have passed.
 final class BarrierRun {
     static final int PARTS_IN_FLIGHT_MAX = 256;
-    private static final int SETTLEMENTS_MAX = 8;
 
     /// The delay before polling a node again that reported the index as behind.
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -100,7 +99,9 @@ final class BarrierRun {
         /// The only partition that must pass, for its share of these keys; null if all must.
         private @Nullable Partition only;
 
-        private int settlements;
+        /// The transactions that committed before the barrier are applied, so locks hide nothing.
+        private boolean settled;
+
         private boolean behind;
 
         Part(KeyRange items, long version, @Nullable Partition only) {
@@ -171,6 +172,9 @@ final class BarrierRun {
         private void answered(PassFeedResponse reply) {
             if (reply.getPassed()) {
                 passed();
+            } else if (reply.getLocksCount() > 0 && settled) {
+                version = reply.getVersion();
+                attempt();
             } else if (reply.getLocksCount() > 0) {
                 settle(reply);
             } else {
@@ -193,11 +197,8 @@ final class BarrierRun {
                                         attempt();
                                     }
                                     case CARRIED_OUT -> {
-                                        if (++settlements < SETTLEMENTS_MAX) {
-                                            attempt();
-                                        } else {
-                                            retryOrFail(PartitionCalls.unresolvedLock());
-                                        }
+                                        settled = true;
+                                        attempt();
                                     }
                                     case NOT_KNOWN -> retryOrFail(PartitionCalls.unresolvedLock());
                                 }
@@ -206,6 +207,8 @@ final class BarrierRun {
         }
 
         private void retryOrFail(Attempt.Failed<?> failed) {
+            // The next attempt may cover more keys.
+            settled = false;
             RequestFailure failure = failed.failure();
             if (failure.code() == ErrorCode.WRONG_PARTITION) {
                 // The partition was split or merged, and its items' location is unknown.

@@ -91,6 +91,18 @@ class BarrierRunTest {
         }
     }
 
+    @Test
+    void locksTakenAfterTheBarrierBeganDoNotDelayIt() {
+        var locked = PassFeedResponse.newBuilder().addLocks(Lock.getDefaultInstance());
+        cluster.node(1)
+                .onPassFeed(request ->
+                        request.getVersion() == 0
+                                ? locked.setVersion(cluster.node(1).fences().size()).build()
+                                : null);
+        pass(Settlement.CARRIED_OUT);
+        assertThat(cluster.node(1).fences().getLast().getVersion()).isEqualTo(2);
+    }
+
     private void pass(Settlement settlement) {
         execution.settleLocksWith(
                 (locks, deadline) -> CompletableFuture.completedFuture(settlement));
