@@ -4,6 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
 
 /// A follower's election timer without a thread: one timer thread checks all replicas of a server
 /// (decision 28). Ratis uses a thread per follower that sleeps for whole timeouts, and so takes up
@@ -14,6 +15,9 @@ public final class ElectionTimer extends FollowerState {
 
     /// A longer gap between two ticks counts as a process pause.
     private final long pauseThresholdNanos;
+
+    /// The leader contact after which the shortest timeout applies.
+    private volatile @Nullable Timestamp hurriedAfter;
 
     // Confined to the timer thread.
     private long lastTickNanos;
@@ -43,6 +47,13 @@ public final class ElectionTimer extends FollowerState {
         }
     }
 
+    /// Shortens a follower's current timeout to the minimum. A message from its leader undoes that.
+    static void hurry(RaftServerImpl replica) {
+        if (replica.getRole().getFollowerState().orElse(null) instanceof ElectionTimer follower) {
+            follower.hurriedAfter = follower.getLastRpcTime();
+        }
+    }
+
     /// Returns true once per expired timeout.
     boolean hasTimedOut(long nowNanos) {
         Timestamp last = getLastRpcTime();
@@ -53,6 +64,10 @@ public final class ElectionTimer extends FollowerState {
             lastContact = last;
             waitSince(
                     paused ? nowNanos : nowNanos - last.elapsedTime().toLong(TimeUnit.NANOSECONDS));
+        }
+        if (last == hurriedAfter) {
+            hurriedAfter = null;
+            timeoutNanos = replica.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
         }
         if (nowNanos - waitsSinceNanos < timeoutNanos || getOutstandingOp() > 0) {
             return false;

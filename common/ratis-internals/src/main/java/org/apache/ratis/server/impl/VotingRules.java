@@ -59,6 +59,11 @@ public final class VotingRules {
         RequestVoteReplyProto reply = voter.requestVote(request);
         RaftPeerId candidate = candidate(request);
         synchronized (voter) {
+            if (request.getPreVote() && isCandidateBehind(voter, request)) {
+                // Under load one follower is usually behind. Its timeout counts for the other, so
+                // that failover takes the shorter of two random times.
+                ElectionTimer.hurry(voter);
+            }
             if (!isUnknownCandidateAhead(voter, candidate, request)
                     || !canGrantVote(voter, candidate, request)) {
                 return reply;
@@ -93,6 +98,13 @@ public final class VotingRules {
                 /* shouldShutdown= */ false,
                 voter.getState().getLastEntry(),
                 request.getServerRequest().getCallId());
+    }
+
+    private static boolean isCandidateBehind(
+            RaftServerImpl voter, RequestVoteRequestProto request) {
+        TermIndex last = voter.getState().getLastEntry();
+        return last != null
+                && last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) > 0;
     }
 
     /// An empty replica has no configuration, and grants no vote.
