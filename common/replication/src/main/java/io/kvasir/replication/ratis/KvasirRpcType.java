@@ -36,14 +36,7 @@ public final class KvasirRpcType implements RpcType {
             FollowerTaps taps = ((StateMachineAdapter) division.getStateMachine()).followers();
             FollowerTap tap =
                     new FollowerTap(division, leadership, follower, taps, System.nanoTime());
-            StreamLogAppender appender =
-                    new StreamLogAppender(
-                            division,
-                            tap,
-                            follower,
-                            taps.connections(),
-                            taps.reader(),
-                            taps.memory());
+            StreamLogAppender appender = new StreamLogAppender(division, tap, follower, taps);
             tap.attach(appender);
             taps.add(tap);
             return appender;

@@ -27,7 +27,7 @@ final class AppendStream
         implements ClientResponseObserver<AppendEntriesRequestProto, AppendEntriesReplyProto> {
     private static final Logger LOG = LoggerFactory.getLogger(AppendStream.class);
 
-    private record Sent(long callId, long firstIndex, int bytes) {}
+    private record Sent(long callId, long firstIndex, int bytes, long atNanos) {}
 
     /// The limit on in-flight requests with entries. It is 1 until the first response.
     private static final int IN_FLIGHT_MAX = 128;
@@ -117,6 +117,19 @@ final class AppendStream
         }
     }
 
+    /// The expected time until the follower acknowledges a new entry; `Long.MAX_VALUE` if it is not
+    /// accepting entries. It grows while a response is overdue.
+    long delayNanos(long nowNanos) {
+        if (!keepsUp) {
+            return Long.MAX_VALUE;
+        }
+        synchronized (unanswered) {
+            Sent oldest = unanswered.peekFirst();
+            long waited = oldest == null ? 0 : nowNanos - oldest.atNanos();
+            return Math.max(connection.pacer().roundTripNanos(), waited / 2);
+        }
+    }
+
     boolean isSilent(long nowNanos) {
         Long asked = awaitingSinceNanos;
         return asked != null && nowNanos - asked > responseTimeoutNanos;
@@ -158,7 +171,8 @@ final class AppendStream
         boolean ownCallInFlight;
         synchronized (unanswered) {
             ownCallInFlight = !unanswered.isEmpty() && ownCall >= unanswered.getFirst().callId();
-            unanswered.addLast(new Sent(call, firstIndex, request.getSerializedSize()));
+            unanswered.addLast(
+                    new Sent(call, firstIndex, request.getSerializedSize(), System.nanoTime()));
             unansweredBytes += request.getSerializedSize();
         }
         // The follower would reject a request that overtakes an earlier one.
@@ -222,6 +236,7 @@ final class AppendStream
                 Sent sent = unanswered.removeFirst();
                 unansweredBytes -= sent.bytes();
                 firstIndex = sent.firstIndex();
+                connection.pacer().acknowledged(System.nanoTime() - sent.atNanos());
             }
             return firstIndex;
         }

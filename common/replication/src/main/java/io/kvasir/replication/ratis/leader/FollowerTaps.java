@@ -109,6 +109,25 @@ public final class FollowerTaps {
         }
     }
 
+    /// Whether the followers that are faster than this one, and not behind it, form a majority with
+    /// the leader. This ignores joint configurations, because an error only delays a commit.
+    boolean commitWithout(StreamLogAppender appender, long nowNanos) {
+        long delay = appender.delayNanos(nowNanos);
+        long next = appender.getFollower().getNextIndex();
+        Map<RaftPeerId, FollowerTap> all = live;
+        int faster = 0;
+        for (FollowerTap tap : all.values()) {
+            StreamLogAppender other = tap.appender();
+            if (other != null
+                    && other != appender
+                    && other.getFollower().getNextIndex() >= next
+                    && other.delayNanos(nowNanos) < delay) {
+                faster++;
+            }
+        }
+        return delay != Long.MAX_VALUE && faster > 0 && 2 * faster >= all.size();
+    }
+
     /// The first index that the log must retain.
     public long heldFrom(long nowNanos) {
         long first = Long.MAX_VALUE;

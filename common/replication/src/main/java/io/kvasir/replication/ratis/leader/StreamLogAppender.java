@@ -3,8 +3,10 @@ package io.kvasir.replication.ratis.leader;
 import io.kvasir.replication.internals.VirtualDaemon;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.LogReader;
+import io.kvasir.replication.ratis.transport.AppendPacer;
 import io.kvasir.replication.ratis.transport.LogConnections;
 import io.kvasir.replication.ratis.transport.LogConnections.Connection;
+import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Comparator;
@@ -48,7 +50,7 @@ import org.slf4j.LoggerFactory;
 /// also sends it, and network threads handle the responses. The appender's own thread does the work
 /// that may block: due heartbeats, evicted entries, snapshot notifications and error recovery.
 @SuppressWarnings("ReferenceEquality") // streams are compared by identity
-public final class StreamLogAppender extends LogAppenderBase {
+public final class StreamLogAppender extends LogAppenderBase implements AppendPacer.Sender {
     private static final Logger LOG = LoggerFactory.getLogger(StreamLogAppender.class);
 
     /// No entry is added to a request that has reached this size.
@@ -70,6 +72,7 @@ public final class StreamLogAppender extends LogAppenderBase {
     private final Queue<Runnable> deferred = new ConcurrentLinkedQueue<>();
 
     private final FollowerTap tap;
+    private final FollowerTaps taps;
     private final LogConnections connections;
     private final LogReader reader;
     private final EntryMemory memory;
@@ -82,15 +85,14 @@ public final class StreamLogAppender extends LogAppenderBase {
             RaftServer.Division division,
             FollowerTap tap,
             FollowerInfo follower,
-            LogConnections connections,
-            LogReader reader,
-            EntryMemory memory) {
+            FollowerTaps taps) {
         super(division, tap, follower);
         VirtualDaemon.run(this);
         this.tap = tap;
-        this.connections = connections;
-        this.reader = reader;
-        this.memory = memory;
+        this.taps = taps;
+        this.connections = taps.connections();
+        this.reader = taps.reader();
+        this.memory = taps.memory();
         RaftProperties properties = division.getRaftServer().getProperties();
         this.pauses =
                 RetryPolicy.parse(
@@ -126,9 +128,55 @@ public final class StreamLogAppender extends LogAppenderBase {
     /// Called after each append, each commit and each heartbeat trigger.
     @Override
     public void notifyLogAppender() {
+        if (!canWait() && !trySendInline()) {
+            signal.signal();
+        }
+    }
+
+    @Override
+    public void sendNow() {
         if (!hasNothingToSend() && !trySendInline()) {
             signal.signal();
         }
+    }
+
+    @Override
+    public long commitIndex() {
+        return getRaftLog().getLastCommittedIndex();
+    }
+
+    /// The expected time until this follower adds to the quorum for a new entry; `Long.MAX_VALUE`
+    /// if it cannot.
+    long delayNanos(long nowNanos) {
+        AppendStream open = stream;
+        return open == null || getLeaderState().isFollowerBootstrapping(getFollower())
+                ? Long.MAX_VALUE
+                : open.delayNanos(nowNanos);
+    }
+
+    private boolean canWait() {
+        try {
+            return hasNothingToSend() || holdBack();
+        } catch (IllegalStateException closing) {
+            return false;
+        }
+    }
+
+    /// Leaves the unsent entries to the pacer if they commit without this follower, and are few
+    /// enough to stay cached and to fit one request.
+    private boolean holdBack() {
+        AppendStream open = stream;
+        if (open == null
+                || getHeartbeatWaitTimeMs() <= 0
+                || !taps.commitWithout(this, System.nanoTime())) {
+            return false;
+        }
+        long first = getFollower().getNextIndex();
+        long last = getRaftLog().getNextIndex() - 1;
+        long bytesMax = Math.min(REQUEST_BYTES, memory.windowBytes());
+        return last - first < NonBlockingAppends.ENTRIES_MAX / 2
+                && !CachedEntries.exceed(getRaftLog(), first, last, bytesMax)
+                && open.connection().pacer().hold(this, last);
     }
 
     private boolean hasNothingToSend() {
@@ -196,7 +244,7 @@ public final class StreamLogAppender extends LogAppenderBase {
 
     /// Wakes the appender's thread if there is something to send.
     void wakeIfPending() {
-        if (!hasNothingToSend()) {
+        if (!canWait()) {
             signal.signal();
         }
     }

@@ -19,6 +19,7 @@ public final class LogConnections implements AutoCloseable {
         private final String address;
         private final ManagedChannel channel;
         private final AppendCoalescer appends;
+        private final AppendPacer pacer;
         private int users;
         private long unusedSinceNanos;
 
@@ -27,6 +28,16 @@ public final class LogConnections implements AutoCloseable {
             this.address = address;
             this.channel = channels.open(address, thread);
             this.appends = new AppendCoalescer(channel, thread, metrics);
+            this.pacer =
+                    new AppendPacer(
+                            (nanos, task) -> {
+                                var _ = thread.schedule(task, nanos, TimeUnit.NANOSECONDS);
+                            },
+                            System::nanoTime);
+        }
+
+        public AppendPacer pacer() {
+            return pacer;
         }
 
         public AppendCoalescer appends() {
