@@ -33,7 +33,7 @@ import java.util.function.Predicate;
 ///
 /// Before that call the batcher lingers for the previous call's callers, for as long as they
 /// recently took to send again, if that is short. Otherwise callers would form two alternating
-/// groups, and each call would be half full.
+/// groups, and each call would be half full. A [WaveGate] does the same across partitions.
 ///
 /// @param <Q> a request; several can be merged into one
 /// @param <R> its response, which can be split again
@@ -57,6 +57,12 @@ final class RequestBatcher<Q, R> {
     /// A lane in which no call has begun or ended for this long has an unresponsive node. Its calls
     /// in flight are no longer awaited, because another node may be the leader by now.
     static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// A request with less time left does not wait for a wave.
+    static final long URGENT_NANOS = 5 * WaveGate.WAIT_NANOS_MAX;
+
+    /// Bounds the gates of deleted tables. A discarded gate still sends what it holds.
+    private static final int GATES_MAX = 16_384;
 
     /// The rules for merging requests and splitting their response.
     interface Merger<Q, R> {
@@ -118,6 +124,9 @@ final class RequestBatcher<Q, R> {
 
         /// A call in flight carries several requests.
         private boolean shared;
+
+        /// The last request came in a wave, which has already waited for its callers.
+        private boolean inWave;
 
         /// The next call begins once `expected` requests wait, or when the linger ends.
         private boolean gathering;
@@ -201,6 +210,7 @@ final class RequestBatcher<Q, R> {
     /// The lanes that have requests in flight or waiting.
     private final ConcurrentHashMap<LaneKey, Lane<Q, R>> lanes = new ConcurrentHashMap<>();
 
+    private final ConcurrentHashMap<Integer, WaveGate> gates = new ConcurrentHashMap<>();
     private final AtomicBoolean watching = new AtomicBoolean();
 
     RequestBatcher(Merger<Q, R> merger, Sender<Q, R> sender, Timer timer, LongSupplier nanoTime) {
@@ -220,6 +230,26 @@ final class RequestBatcher<Q, R> {
                         partition.epoch().value(),
                         RequestKeyspaces.of(request),
                         merger.kind(request));
+        if (deadline.timeRemaining(TimeUnit.NANOSECONDS) < URGENT_NANOS) {
+            enqueue(key, call, false);
+            return call.reply();
+        }
+        WaveGate gate = gate(key.keyspace());
+        var reply = call.reply().whenComplete((attempt, bug) -> gate.leave());
+        if (!gate.enter(() -> enqueue(key, call, true))) {
+            enqueue(key, call, false);
+        }
+        return reply;
+    }
+
+    private WaveGate gate(int keyspace) {
+        if (gates.size() > GATES_MAX) {
+            gates.clear();
+        }
+        return gates.computeIfAbsent(keyspace, unused -> new WaveGate(timer, nanoTime));
+    }
+
+    private void enqueue(LaneKey key, Call<Q, R> call, boolean inWave) {
         List<Call<Q, R>> rejected = new ArrayList<>(0);
         long[] turn = new long[1];
         boolean[] waits = new boolean[1];
@@ -233,6 +263,7 @@ final class RequestBatcher<Q, R> {
                     }
                     boolean waitsForNobody = lane.isOpen() && lane.waiting.isEmpty();
                     lane.waiting.add(call);
+                    lane.inWave = inWave;
                     lane.asked(nanoTime.getAsLong());
                     if (waitsForNobody || lane.isComplete()) {
                         // Sent once this thread leaves its batch scope.
@@ -247,7 +278,6 @@ final class RequestBatcher<Q, R> {
             watch();
         }
         rejected.forEach(RequestBatcher::reject);
-        return call.reply();
     }
 
     /// Throttles, because a retry in the router would bypass batching and cost the node far more.
@@ -418,7 +448,10 @@ final class RequestBatcher<Q, R> {
                     if (lane.shared || lane.gathering) {
                         return lane;
                     }
-                    linger[0] = shared && lane.away > 0 ? lane.lingerNanos(tookNanos) : 0;
+                    linger[0] =
+                            shared && lane.away > 0 && !lane.inWave
+                                    ? lane.lingerNanos(tookNanos)
+                                    : 0;
                     if (linger[0] > 0) {
                         linger[1] = lane.gather(lane.expected);
                     } else {

@@ -541,7 +541,7 @@ class RequestBatcherTest {
                 .reply().getResultsList().stream().map(WriteResult::getNewSizeBytes).toList();
     }
 
-    private static WriteRequest request(int number) {
+    static WriteRequest request(int number) {
         return WriteRequest.newBuilder()
                 .addOperations(
                         WriteOperation.newBuilder().setPut(Put.newBuilder().setSizeBytes(number)))
@@ -566,7 +566,7 @@ class RequestBatcherTest {
         return read.build();
     }
 
-    private static Partition partition(long id) {
+    static Partition partition(long id) {
         return new Partition(
                 new PartitionId(id), new Epoch(1), KeyRange.ALL, List.of(), Optional.empty());
     }
