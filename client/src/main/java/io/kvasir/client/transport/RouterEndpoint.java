@@ -20,6 +20,7 @@ import io.kvasir.proto.v1.ExecuteTransactionResponse;
 import io.kvasir.proto.v1.GetItemRequest;
 import io.kvasir.proto.v1.PutItemRequest;
 import io.kvasir.proto.v1.QueryRequest;
+import io.kvasir.proto.v1.TransactWriteRequest;
 import io.kvasir.proto.v1.TransactWriteResponse;
 import io.kvasir.proto.v1.UpdateItemRequest;
 import io.kvasir.proto.v1.WatchRequest;
@@ -33,7 +34,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The connection to one router. Item requests share one streaming call; others use unary calls.
+/// The connection to one router. Item requests and write transactions share one streaming call;
+/// others use unary calls.
 final class RouterEndpoint {
     /// Larger requests use a unary call, so that they do not delay others.
     private static final int SHARED_BYTES_MAX = 1 << 20;
@@ -47,6 +49,9 @@ final class RouterEndpoint {
     /// Set if the router does not implement `Exchange`. It expires because the router may be
     /// upgraded.
     private final ExpiringFlag lacksExchange = new ExpiringFlag(Duration.ofMinutes(1));
+
+    /// Like `lacksExchange`, for a router whose `Exchange` carries no transactions.
+    private final ExpiringFlag lacksTransactions = new ExpiringFlag(Duration.ofMinutes(1));
 
     /// Set if the router is unreachable or shutting down.
     private final ExpiringFlag avoided = new ExpiringFlag(Duration.ofSeconds(1));
@@ -148,15 +153,25 @@ final class RouterEndpoint {
                 new Exchange.Answer() {
                     @Override
                     public void replied(ExchangeReply reply) {
-                        result.complete(result(reply));
+                        if (message.hasTransactWrite()
+                                && reply.hasError()
+                                && Errors.fromWire(reply.getError()).code()
+                                        == ErrorCode.UNSUPPORTED) {
+                            fallBack(lacksTransactions);
+                        } else {
+                            result.complete(result(reply));
+                        }
+                    }
+
+                    private void fallBack(ExpiringFlag lacking) {
+                        lacking.set(nanoTime.getAsLong());
+                        var unused = unary(method, request, deadline).thenAccept(result::complete);
                     }
 
                     @Override
                     public void failed(StatusRuntimeException status, boolean sent) {
                         if (isUnimplemented(status)) {
-                            lacksExchange.set(nanoTime.getAsLong());
-                            var unused =
-                                    unary(method, request, deadline).thenAccept(result::complete);
+                            fallBack(lacksExchange);
                         } else {
                             result.complete(new CallResult.Failed<>(status, sent));
                         }
@@ -218,7 +233,7 @@ final class RouterEndpoint {
         avoided.set(nanoTime.getAsLong());
     }
 
-    private static ExchangeRequest.@Nullable Builder message(Object request) {
+    private ExchangeRequest.@Nullable Builder message(Object request) {
         ExchangeRequest.Builder message = ExchangeRequest.newBuilder();
         return switch (request) {
             case GetItemRequest get -> message.setGetItem(get);
@@ -226,6 +241,8 @@ final class RouterEndpoint {
             case UpdateItemRequest update -> message.setUpdateItem(update);
             case DeleteItemRequest delete -> message.setDeleteItem(delete);
             case QueryRequest query -> message.setQuery(query);
+            case TransactWriteRequest write when !lacksTransactions.isSet(nanoTime.getAsLong()) ->
+                    message.setTransactWrite(write);
             default -> null;
         };
     }
@@ -236,6 +253,7 @@ final class RouterEndpoint {
             case ITEM -> new CallResult.Answered<>((R) reply.getItem());
             case WRITE -> new CallResult.Answered<>((R) reply.getWrite());
             case PAGE -> new CallResult.Answered<>((R) reply.getPage());
+            case TRANSACTION -> new CallResult.Answered<>((R) reply.getTransaction());
             case ERROR -> failed(reply.getError());
             case REPLY_NOT_SET ->
                     new CallResult.Failed<>(

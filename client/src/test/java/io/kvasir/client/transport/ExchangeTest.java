@@ -18,6 +18,8 @@ import io.kvasir.proto.v1.ExchangeRequests;
 import io.kvasir.proto.v1.GetItemRequest;
 import io.kvasir.proto.v1.GetItemResponse;
 import io.kvasir.proto.v1.ReplyInfo;
+import io.kvasir.proto.v1.TransactWriteRequest;
+import io.kvasir.proto.v1.TransactWriteResponse;
 import io.kvasir.routing.rpc.CallResult;
 import io.kvasir.runtime.rpc.RpcServer;
 import java.io.IOException;
@@ -61,6 +63,13 @@ class ExchangeTest {
         @Override
         public void getItem(GetItemRequest request, StreamObserver<GetItemResponse> observer) {
             observer.onNext(reply(ANSWERED_ALONE));
+            observer.onCompleted();
+        }
+
+        @Override
+        public void transactWrite(
+                TransactWriteRequest request, StreamObserver<TransactWriteResponse> observer) {
+            observer.onNext(TransactWriteResponse.getDefaultInstance());
             observer.onCompleted();
         }
 
@@ -227,6 +236,31 @@ class ExchangeTest {
         assertThat(table(get("one"))).isEqualTo(ANSWERED_ALONE);
         assertThat(table(get("two"))).isEqualTo(ANSWERED_ALONE);
         assertThat(router.refused).hasValue(1);
+    }
+
+    @Test
+    void fallsBackToUnaryTransactionsIfExchangeDoesNotSupportThem() {
+        var first = transact();
+        Call call = router.call(0);
+        ExchangeReply.Builder unsupported =
+                ExchangeReply.newBuilder()
+                        .setId(call.await(1).getFirst().getId())
+                        .setError(
+                                Errors.toWire(
+                                        RequestFailure.of(ErrorCode.UNSUPPORTED, "unknown type")));
+        call.replies.onNext(ExchangeReplies.newBuilder().addReplies(unsupported).build());
+
+        assertThat(first.join()).isInstanceOf(CallResult.Answered.class);
+        assertThat(transact().join()).isInstanceOf(CallResult.Answered.class);
+        var _ = get("still multiplexed");
+        assertThat(call.await(2).getLast().hasGetItem()).isTrue();
+    }
+
+    private CompletableFuture<CallResult<TransactWriteResponse>> transact() {
+        return transport.send(
+                DataGrpc.getTransactWriteMethod(),
+                TransactWriteRequest.getDefaultInstance(),
+                Deadline.after(30, TimeUnit.SECONDS));
     }
 
     @Test

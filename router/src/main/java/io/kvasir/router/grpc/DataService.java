@@ -18,6 +18,7 @@ import io.kvasir.proto.internal.v1.RawWriteItemResponse;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.ExecuteStatementResponse;
 import io.kvasir.proto.v1.ExecuteTransactionResponse;
+import io.kvasir.proto.v1.TransactWriteRequest;
 import io.kvasir.proto.v1.TransactWriteResponse;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
@@ -149,11 +150,7 @@ public final class DataService implements BindableService, AutoCloseable {
         methods.add(
                 method(
                         DataGrpc.getTransactWriteMethod(),
-                        (request, caller) -> {
-                            TransactWrite write = TransactionRequests.of(request);
-                            return data.transactWrite(write, caller)
-                                    .thenApply(outcome -> TransactionReplies.of(outcome, write));
-                        },
+                        (request, caller) -> transactWrite(data, request, caller),
                         (request, failure) ->
                                 SizeLimitedReplies.failure(
                                         request.getFailureInReply(),
@@ -170,6 +167,13 @@ public final class DataService implements BindableService, AutoCloseable {
                             return data.transactGet(get, caller)
                                     .thenApply(found -> TransactionReplies.of(found, get));
                         }));
+    }
+
+    static CompletableFuture<TransactWriteResponse> transactWrite(
+            DataPlane data, TransactWriteRequest request, Caller caller) {
+        TransactWrite write = TransactionRequests.of(request);
+        return data.transactWrite(write, caller)
+                .thenApply(outcome -> TransactionReplies.of(outcome, write));
     }
 
     private void addStatements(List<ServerMethodDefinition<?, ?>> methods) {

@@ -9,6 +9,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
+import io.kvasir.proto.MessageLimits;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
 import io.kvasir.proto.internal.v1.RawExchangeReply;
 import io.kvasir.proto.internal.v1.RawExchangeRequests;
@@ -204,6 +205,14 @@ final class Exchanges {
                                 caller ->
                                         SizeLimitedReplies.query(data, request.getQuery(), caller)
                                                 .thenApply(reply::setPage));
+                case TRANSACT_WRITE ->
+                        answer(
+                                request,
+                                "TransactWrite",
+                                caller ->
+                                        DataService.transactWrite(
+                                                        data, request.getTransactWrite(), caller)
+                                                .thenApply(reply::setTransaction));
                 case REQUEST_NOT_SET -> answer(request, "Exchange", caller -> unknown(request));
             }
         }
@@ -249,7 +258,10 @@ final class Exchanges {
                             Exchange.this.done(
                                     RawExchangeReply.newBuilder()
                                             .setId(request.getId())
-                                            .setError(Errors.toWire(failure))
+                                            .setError(
+                                                    Errors.fitting(
+                                                            Errors.toWire(failure),
+                                                            MessageLimits.REPLY_BYTES_MAX))
                                             .build());
                         }
                     });
