@@ -20,12 +20,23 @@ public final class TrialJvm {
                     "-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled",
                     "-Xmx512m");
 
+    /// Inlining limits that trade some peak speed for a shorter warm-up. The `kvasir` script sets
+    /// them for a server with fewer than four cores.
+    static final List<String> QUICK_WARM_UP =
+            List.of("-XX:MaxInlineLevel=4", "-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500");
+
+    /// Four cores for each of three nodes and a router.
+    private static final int CORES_FOR_FULL_INLINING = 16;
+
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
     private TrialJvm() {}
 
     public static List<String> options() {
         List<String> options = new ArrayList<>(OPTIONS);
+        if (Runtime.getRuntime().availableProcessors() < CORES_FOR_FULL_INLINING) {
+            options.addAll(QUICK_WARM_UP);
+        }
         if (hasHugePages(HUGE_PAGES)) {
             options.add("-XX:+UseTransparentHugePages");
         }

@@ -1,0 +1,53 @@
+package io.kvasir.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Runs the `kvasir` script with a fake `java` that prints its arguments.
+final class CompilerOptionsIT {
+    @TempDir Path home;
+
+    @ParameterizedTest
+    @CsvSource({
+        "2, exit 1, true",
+        "4, exit 1, false",
+        "64, echo max 100000, false",
+        "64, echo 250000 100000, true",
+        "64, echo 350000 100000, false",
+        "2, echo 800000 100000, true"
+    })
+    void limitsInliningBelowFourCores(int processors, String cpuLimit, boolean limited)
+            throws Exception {
+        Path script = Files.copy(Path.of("../kvasir"), home.resolve("kvasir"));
+        Path bin = Files.createDirectories(home.resolve("runtime/bin"));
+        Files.createDirectory(home.resolve("lib"));
+        Files.createFile(home.resolve("kvasir.aot"));
+        program(bin.resolve("java"), "printf '%s\\n' \"$@\"");
+        program(bin.resolve("nproc"), "echo " + processors);
+        program(bin.resolve("cat"), cpuLimit);
+        ProcessBuilder builder =
+                new ProcessBuilder("bash", script.toString(), "node").redirectErrorStream(true);
+        builder.environment().put("PATH", bin + ":" + System.getenv("PATH"));
+
+        Process process = builder.start();
+        List<String> arguments = process.inputReader().lines().toList();
+
+        assertThat(process.waitFor()).isZero();
+        assertThat(arguments)
+                .filteredOn(each -> each.contains("Inline"))
+                .isEqualTo(limited ? TrialJvm.QUICK_WARM_UP : List.of());
+    }
+
+    private static void program(Path file, String body) throws IOException {
+        Files.writeString(file, "#!/bin/sh\n" + body + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+}
