@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.ratis.convert.RatisNames;
+import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -76,7 +77,7 @@ final class VoteDuringAppendIT {
                         return false;
                     });
             CompletableFuture<AppendResult> append =
-                    leader.log.append(bytes("entry".repeat(20_000)));
+                    leader.log.append(bytes("-".repeat(NonBlockingAppends.BYTES_MAX)));
             awaited(inside);
             assertThatThrownBy(() -> voter.votesFor(candidate.id, last.term() + 1, last))
                     .isInstanceOfSatisfying(

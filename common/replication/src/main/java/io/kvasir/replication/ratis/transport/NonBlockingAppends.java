@@ -14,7 +14,7 @@ import org.apache.ratis.util.ProtoUtils;
 /// write queue must have space for the whole request.
 public final class NonBlockingAppends implements Predicate<AppendEntriesRequestProto> {
     // Far below half the capacity of a log's write queue.
-    private static final int BYTES_MAX = 512 << 10;
+    public static final int BYTES_MAX = 512 << 10;
     public static final int ENTRIES_MAX = 128;
 
     private final Supplier<RaftServer> server;
