@@ -88,7 +88,9 @@ final class RocksPartitionStore implements PartitionStore {
         Generation generation = acquire();
         try {
             return tier == Tier.CACHE
-                    ? HeadBuffers.ofThread().cached(database, generation.handle(), access, key)
+                    ? unlessEmpty(
+                            HeadBuffers.ofThread()
+                                    .cached(database, generation.handle(), access, key))
                     : storedHead(generation, key);
         } catch (RocksDBException e) {
             return notCached(e);
@@ -112,11 +114,19 @@ final class RocksPartitionStore implements PartitionStore {
         Holder<byte[]> value = new Holder<>();
         if (!database.keyMayExist(generation.handle(), options, key.array(), value)) {
             // `keyMayExist` also returns false for corrupt data, so confirm with `get`.
-            return stored(generation, key, options);
+            return unlessEmpty(stored(generation, key, options));
         }
         return value.getValue() == null
                 ? Lookup.NotCached.INSTANCE
-                : new Lookup.Found(Bytes.ofOwned(value.getValue()));
+                : unlessEmpty(new Lookup.Found(Bytes.ofOwned(value.getValue())));
+    }
+
+    /// If a file's index block is not cached, RocksDB reports an empty value instead of a cache
+    /// miss, even for a key that does not exist. Only a read that may use the disk can tell.
+    private static Lookup unlessEmpty(Lookup cached) {
+        return cached instanceof Lookup.Found(Bytes value) && value.length() == 0
+                ? Lookup.NotCached.INSTANCE
+                : cached;
     }
 
     private Lookup stored(Generation generation, Bytes key, ReadOptions options) {

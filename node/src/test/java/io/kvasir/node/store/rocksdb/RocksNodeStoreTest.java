@@ -65,7 +65,7 @@ class RocksNodeStoreTest {
                     .isEqualTo(new Lookup.Found(Bytes.utf8("a".repeat(StoreReader.HEAD_BYTES))));
             assertThat(one.head(Bytes.utf8("short"), Tier.CACHE))
                     .isEqualTo(new Lookup.Found(Bytes.utf8("b")));
-            assertThat(one.head(Bytes.utf8(""), Tier.CACHE))
+            assertThat(one.head(Bytes.utf8(""), Tier.DISK))
                     .isEqualTo(new Lookup.Found(Bytes.utf8("")));
             assertThat(one.head(Bytes.utf8("none"), Tier.DISK)).isInstanceOf(Lookup.Absent.class);
             assertThat(one.head(Bytes.utf8("none"), Tier.CACHE)).isInstanceOf(Lookup.Absent.class);
@@ -293,6 +293,31 @@ class RocksNodeStoreTest {
             assertThat(one.get(Bytes.utf8("a"), Tier.CACHE)).isInstanceOf(Lookup.Found.class);
             assertThat(one.head(Bytes.utf8("a"), Tier.CACHE)).isInstanceOf(Lookup.Found.class);
             assertThat(one.get(Bytes.utf8("b"), Tier.CACHE)).isInstanceOf(Lookup.Absent.class);
+        }
+    }
+
+    @Test
+    void evictedIndexBlockIsACacheMiss() throws IOException {
+        try (RocksNodeStore store = open();
+                StagedCopy copy = store.create(ONE).stage()) {
+            // A snapshot's file is below level 0, so its index and filter are not pinned.
+            copy.put(Bytes.utf8("a"), Bytes.utf8("1"));
+            copy.put(Bytes.utf8("c"), Bytes.utf8("3"));
+            copy.commit();
+        }
+        var noCache = new RocksNodeStore.Config(1, 8 << 20, /* flushOnClose= */ false);
+        try (RocksNodeStore store = RocksNodeStore.open(folder, noCache)) {
+            PartitionStore one = store.open(ONE);
+            for (Bytes key : List.of(Bytes.utf8("a"), Bytes.utf8("b"))) {
+                Lookup inSnapshot = one.atOneMoment(reader -> reader.get(key, Tier.CACHE));
+                assertThat(List.of(one.get(key, Tier.CACHE), one.head(key, Tier.CACHE), inSnapshot))
+                        .containsOnly(Lookup.NotCached.INSTANCE);
+            }
+            for (Direction direction : Direction.values()) {
+                assertThat(one.scan(KeyRange.ALL, direction, Tier.CACHE, (_, _) -> true))
+                        .isEqualTo(ScanEnd.NOT_CACHED);
+            }
+            assertThat(text(one, "a")).isEqualTo("1");
         }
     }
 
