@@ -2,16 +2,22 @@ package io.kvasir.routing.execute.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.proto.internal.v1.Lock;
 import io.kvasir.proto.internal.v1.PassFeedRequest;
 import io.kvasir.proto.internal.v1.PassFeedResponse;
+import io.kvasir.proto.internal.v1.RangeRead;
+import io.kvasir.proto.internal.v1.ReadRequest;
+import io.kvasir.proto.internal.v1.ReadResponse;
+import io.kvasir.proto.v1.Consistency;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.execute.Execution;
+import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.execute.call.LockSettler.Settlement;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.node.Network;
@@ -24,14 +30,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests of read barriers that encounter transaction locks.
+/// Tests of index barriers and range reads that encounter transaction locks.
 @Timeout(120)
-class BarrierRunTest {
+class ReadsOfLockedItemsTest {
     private static final IndexBarrier BARRIER =
             new IndexBarrier(
                     FakeCluster.INDEX.name(),
@@ -101,6 +108,46 @@ class BarrierRunTest {
                                 : null);
         pass(Settlement.CARRIED_OUT);
         assertThat(cluster.node(1).fences().getLast().getVersion()).isEqualTo(2);
+    }
+
+    @Test
+    void rangeReadIgnoresNewLocksOnKeysThatItHasCovered() {
+        assertThat(readLockedPages(_ -> "k")).isInstanceOf(Attempt.Answered.class);
+        assertThat(cluster.node(1).reads()).hasSize(2);
+    }
+
+    @Test
+    void rangeReadResolvesLocksAgainIfItsPageEndsLater() {
+        assertThat(readLockedPages(read -> read == 1 ? "k" : ""))
+                .isInstanceOf(Attempt.Answered.class);
+        assertThat(cluster.node(1).reads()).hasSize(3);
+    }
+
+    @Test
+    void rangeReadFailsIfEveryRepetitionReachesFurtherLocks() {
+        assertThat(readLockedPages(read -> "k" + read)).isInstanceOf(Attempt.Failed.class);
+    }
+
+    /// @param lastKey the end of each response's page, by the number of the read
+    private Attempt<ReadResponse> readLockedPages(IntFunction<String> lastKey) {
+        var node = cluster.node(1);
+        node.onRead(_ ->
+                ReadResponse.newBuilder()
+                        .addLocks(Lock.getDefaultInstance())
+                        .setLastKey(ByteString.copyFromUtf8(lastKey.apply(node.reads().size())))
+                        .build());
+        execution.settleLocksWith(
+                (_, _) -> CompletableFuture.completedFuture(Settlement.CARRIED_OUT));
+        ReadRequest request =
+                ReadRequest.newBuilder()
+                        .setConsistency(Consistency.STRONG)
+                        .setRange(RangeRead.getDefaultInstance())
+                        .build();
+        var partition = execution.cache().map().partitions().getFirst();
+        return execution
+                .calls()
+                .read(partition, request, Deadline.after(60, TimeUnit.SECONDS), 0)
+                .join();
     }
 
     private void pass(Settlement settlement) {
