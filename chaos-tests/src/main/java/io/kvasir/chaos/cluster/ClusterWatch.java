@@ -2,6 +2,7 @@ package io.kvasir.chaos.cluster;
 
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.proto.ClusterCodec;
@@ -117,6 +118,11 @@ public final class ClusterWatch implements AutoCloseable {
     /// The latest cluster status; empty before the first response.
     public Optional<DescribeClusterResponse> last() {
         return Optional.ofNullable(last);
+    }
+
+    /// The cluster level in the last status.
+    public Level level() {
+        return Level.ofWire(last().map(DescribeClusterResponse::getLevel).orElse(0));
     }
 
     /// Fetches the current cluster status; empty if no control plane responds.

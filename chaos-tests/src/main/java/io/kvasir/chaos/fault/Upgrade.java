@@ -9,7 +9,6 @@ import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ClusterGrpc;
-import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.OperationResponse;
 import io.kvasir.proto.v1.Partition;
 import io.kvasir.proto.v1.PartitionStatus;
@@ -71,7 +70,7 @@ public final class Upgrade {
     /// Returns when all servers run this build. After a failed step, they do so from their next
     /// start.
     public void run() throws InterruptedException {
-        first = level();
+        first = watch.level();
         try {
             nodesBeforeControlPlanes();
             backAgain();
@@ -272,10 +271,6 @@ public final class Upgrade {
                 .orElse(cluster.controlPlanes().getFirst());
     }
 
-    private Level level() {
-        return Level.ofWire(watch.last().map(DescribeClusterResponse::getLevel).orElse(0));
-    }
-
     private List<String> levelWaitsFor() {
         return watch.last().stream().flatMap(now -> now.getLevelWaitsForList().stream()).toList();
     }
@@ -284,10 +279,10 @@ public final class Upgrade {
         String old = cluster.nodes().getFirst().name();
         awaited(
                 () -> levelWaitsFor().stream().anyMatch(each -> each.contains(old)),
-                () -> refusal = "it is " + level() + " and waits for " + levelWaitsFor(),
+                () -> refusal = "it is " + watch.level() + " and waits for " + levelWaitsFor(),
                 "it does not wait for " + old);
-        if (!level().equals(first)) {
-            throw new IllegalStateException("it is " + level() + " and was " + first);
+        if (!watch.level().equals(first)) {
+            throw new IllegalStateException("it is " + watch.level() + " and was " + first);
         }
         return "stays at " + first + " for " + levelWaitsFor();
     }
@@ -295,9 +290,9 @@ public final class Upgrade {
     private String risen() throws InterruptedException {
         awaited(
                 () ->
-                        level().equals(Level.OF_BUILD)
+                        watch.level().equals(Level.OF_BUILD)
                                 && cluster.nodes().stream().allMatch(this::knows),
-                () -> refusal = "it is " + level() + " and waits for " + levelWaitsFor(),
+                () -> refusal = "it is " + watch.level() + " and waits for " + levelWaitsFor(),
                 "not all servers reached the new feature version");
         return "rose from " + first + " to " + Level.OF_BUILD;
     }

@@ -17,6 +17,7 @@ import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.chaos.workload.RegionWorkload;
 import io.kvasir.chaos.workload.WorkloadPlan;
 import io.kvasir.cli.local.LocalLayout;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
@@ -190,7 +191,7 @@ final class RegionsRun {
                 options.seed(),
                 options.replay(Optional.empty()),
                 first.cluster().backend().name(),
-                options.features(),
+                options.features(Level.OF_BUILD),
                 start,
                 end,
                 judgement,

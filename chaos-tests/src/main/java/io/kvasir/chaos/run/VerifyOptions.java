@@ -5,6 +5,7 @@ import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.workload.WorkloadPlan;
 import io.kvasir.cli.local.Build;
 import io.kvasir.cli.local.LocalLayout;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.testkit.Seed;
 import java.nio.file.Path;
@@ -99,12 +100,14 @@ public record VerifyOptions(
     }
 
     /// The optional features that the run uses, for its report.
-    List<String> features() {
+    ///
+    /// @param initial the cluster level when the run creates its tables
+    List<String> features(Level initial) {
         if (topology.clusters() > 1) {
             return List.of("multi-active global tables");
         }
         List<String> used = new ArrayList<>(List.of("transactions", "throughput limits", "caches"));
-        if (upgradeFrom.isEmpty()) {
+        if (initial.has(Level.INDEXES)) {
             used.addAll(List.of("TTL", "secondary indexes", "streams"));
         }
         if (given.isEmpty()) {

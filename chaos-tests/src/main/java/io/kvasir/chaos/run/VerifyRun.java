@@ -20,6 +20,7 @@ import io.kvasir.chaos.workload.Workload;
 import io.kvasir.chaos.workload.WorkloadPlan;
 import io.kvasir.cli.local.Build;
 import io.kvasir.cli.local.LocalLayout;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
@@ -55,6 +56,7 @@ public final class VerifyRun {
     private final Recorder recorder = new Recorder();
     private final Connections connections = new Connections();
     private Optional<AllFeatures> features = Optional.empty();
+    private Level initialLevel = Level.OF_BUILD;
 
     /// @param log receives progress messages
     public VerifyRun(VerifyOptions options, Consumer<String> log) {
@@ -116,7 +118,10 @@ public final class VerifyRun {
                                 core,
                                 recorder)) {
             requireHealthy(watch);
-            workload.prepare(options.upgradeFrom().isEmpty());
+            if (options.upgradeFrom().isPresent()) {
+                initialLevel = watch.level();
+            }
+            workload.prepare(initialLevel.has(Level.INDEXES));
             features.ifPresent(all -> workload.prepareAllFeatures(all.tenant(), all::scrapeNext));
             return new Running(watch, copies, workload, cluster).judged();
         }
@@ -171,7 +176,7 @@ public final class VerifyRun {
             driver.ifPresent(faults ->
                     faults.notRun()
                             .forEach((kind, reason) -> log.accept(kind + " not run: " + reason)));
-            log.accept("features: " + String.join(", ", options.features()));
+            log.accept("features: " + String.join(", ", options.features(initialLevel)));
             log.accept("the workload begins at " + Instant.now() + ", seed " + options.seed());
             workload.start();
             if (upgrade.isPresent()) {
@@ -313,7 +318,7 @@ public final class VerifyRun {
                     options.seed(),
                     options.replay(Optional.empty()),
                     cluster.map(own -> own.backend().name()).orElse("a given cluster"),
-                    options.features(),
+                    options.features(initialLevel),
                     start,
                     end,
                     judgement,
