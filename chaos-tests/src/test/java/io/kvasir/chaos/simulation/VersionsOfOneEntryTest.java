@@ -15,6 +15,7 @@ import io.kvasir.node.partition.command.WriteCommand.ReturnedAttributes;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.proposer.ProposerClock;
+import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.proposer.WriteReply;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.ItemCodec;
@@ -70,6 +71,29 @@ class VersionsOfOneEntryTest {
         isSet.set(true);
         assertThat(write(leader, put("one")).outcomes().getFirst())
                 .isInstanceOf(WriteOutcome.Done.class);
+    }
+
+    /// Backups request cuts, which are fences, from any leader that they can reach.
+    @Test
+    void fenceBeforeClockIsSetLeavesNoVersionInTheFuture() {
+        AtomicBoolean isSet = new AtomicBoolean();
+        long nowMs = wallMs.get();
+        long aheadMs = nowMs + Duration.ofDays(1).toMillis();
+        Replica leader =
+                leader(
+                        new ProposerClock(
+                                simulation::nanoTime,
+                                () -> isSet.get() ? nowMs : aheadMs,
+                                () -> 0,
+                                isSet::get));
+
+        var fence = leader.proposer().submit(SystemCommand.fence((_, _, _) -> List.of()));
+        simulation.runUntil(fence::isDone, SimulatedNodes.SOON);
+        isSet.set(true);
+
+        var done = (WriteOutcome.Done) write(leader, put("one")).outcomes().getFirst();
+        assertThat(HybridTime.millis(done.version())).isEqualTo(nowMs);
+        assertThat(fence).isCompletedWithValue(false);
     }
 
     private Replica leader(ProposerClock clock) {

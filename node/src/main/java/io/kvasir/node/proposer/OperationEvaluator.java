@@ -54,10 +54,6 @@ final class OperationEvaluator {
                     ErrorCode.DEADLINE_EXCEEDED,
                     "the deadline passed while the write was queued; it was not applied");
         }
-        if (!clock.isSet().getAsBoolean()) {
-            return WriteFailures.rejected(
-                    "the node has just started and is waiting for the cluster time");
-        }
         if (state.isSealed()) {
             return WriteFailures.rejected("partition " + state.partition() + " is being merged");
         }

@@ -170,10 +170,13 @@ public final class Proposer {
     private CompletableFuture<Submission.Reply> submitted(
             List<? extends Command> commands, long deadlineNanos, @Nullable LockWait wait) {
         Submission submission = new Submission(commands, deadlineNanos, wait);
-        if (!leading) {
-            submission
-                    .operations()
-                    .forEach(operation -> operation.answer(WriteFailures.notLeader()));
+        if (!acceptsCommands()) {
+            WriteOutcome failure =
+                    leading
+                            ? WriteFailures.rejected(
+                                    "the node has just started and is waiting for the cluster time")
+                            : WriteFailures.notLeader();
+            submission.operations().forEach(operation -> operation.answer(failure));
             return submission.reply();
         }
         List<Operation> admitted = indexBacklogs.admitted(submission.operations());
@@ -189,13 +192,19 @@ public final class Proposer {
     /// @return completes with whether the command took effect, never exceptionally
     public CompletableFuture<Boolean> submit(SystemCommand command) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        if (leading) {
+        if (acceptsCommands()) {
             systemArrivals.add(new SystemCommand.Pending(command, done));
             schedule();
         } else {
             done.complete(false);
         }
         return done;
+    }
+
+    /// Whether the replica leads and its node has the cluster time. Until then, a command would
+    /// take its version from the machine's clock, and a version in the future is permanent.
+    public boolean acceptsCommands() {
+        return leading && clock.isSet().getAsBoolean();
     }
 
     public void onLeadership(Leadership leadership) {

@@ -116,6 +116,9 @@ final class BulkRequests {
     }
 
     private CompletableFuture<CutResponse> cut(CutRequest request, Target target) {
+        if (!target.replica.proposer().acceptsCommands()) {
+            throw new RefusedException(ErrorCode.REJECTED, "the leader is not ready for a cut");
+        }
         long leadMs =
                 HybridTime.millis(request.getVersionMin()) - target.replica.proposer().wallMillis();
         if (request.getVersionMin() > state(target).hybridTime()
