@@ -122,7 +122,7 @@ public final class ExpiryRun extends ClusterRun {
 
     private void hearControlPlane() {
         if (heedsControlPlane) {
-            clocks.values().forEach(clock -> clock.update(nowMs(), nodes.simulation.nanoTime()));
+            clocks.values().forEach(clock -> clock.update(nowMs(), 0, nodes.simulation.nanoTime()));
         }
     }
 

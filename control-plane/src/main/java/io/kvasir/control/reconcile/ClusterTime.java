@@ -5,15 +5,19 @@ import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.model.cluster.NodeId;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /// The cluster time: the median of the nodes' clocks, which is correct while most of them are. The
 /// control plane's own clock is excluded, since it may be on the one machine that is wrong.
-public final class ClusterTime {
-    private ClusterTime() {}
+///
+/// @param ms epoch milliseconds
+/// @param lagMsMax how far `ms` may be behind because of delayed heartbeats
+public record ClusterTime(long ms, int lagMsMax) {
+    /// The deadline of a heartbeat.
+    private static final int DELAY_MS_MAX = 3_000;
 
     /// Computes the median. Silent nodes count too, extrapolated by the leader's monotonic clock.
     /// Of two middle values it takes the lower: the next response corrects a time that is behind,
@@ -22,23 +26,31 @@ public final class ClusterTime {
     /// A heartbeat delayed by an election would set the time back by that delay, so each node's
     /// last prompt reading is used, and another only if there is none.
     ///
-    /// @return epoch milliseconds; empty while a new leader lacks a prompt reading from some node,
-    ///   since the first few to arrive may be the wrong ones
-    public static OptionalLong of(ClusterSnapshot snapshot) {
+    /// @return empty while a new leader lacks a prompt reading from some node, since the first few
+    ///   to arrive may be the wrong ones
+    public static Optional<ClusterTime> of(ClusterSnapshot snapshot) {
         Observed observed = snapshot.observed();
-        LongStream.Builder told = LongStream.builder();
+        List<ClusterTime> clocks = new ArrayList<>();
         for (NodeId node : snapshot.state().nodes().keySet()) {
             Optional<ClockReading> prompt = observed.promptClock(node);
             if (prompt.isEmpty() && observed.isRecent(snapshot.nowNanos(), snapshot.silenceMax())) {
-                return OptionalLong.empty();
+                return Optional.empty();
             }
+            int lagMsMax = prompt.isPresent() ? 0 : DELAY_MS_MAX;
             prompt.or(() -> observed.report(node).flatMap(NodeReport::clock))
-                    .ifPresent(reading -> told.add(reading.at(snapshot.nowNanos())));
+                    .map(reading -> new ClusterTime(reading.at(snapshot.nowNanos()), lagMsMax))
+                    .ifPresent(clocks::add);
         }
-        long[] clocks = told.build().toArray();
-        Arrays.sort(clocks);
-        return clocks.length == 0
-                ? OptionalLong.empty()
-                : OptionalLong.of(clocks[(clocks.length - 1) / 2]);
+        if (clocks.isEmpty()) {
+            return Optional.empty();
+        }
+        long earliest = median(clocks.stream().mapToLong(ClusterTime::ms));
+        long latest = median(clocks.stream().mapToLong(clock -> clock.ms + clock.lagMsMax));
+        return Optional.of(new ClusterTime(earliest, (int) (latest - earliest)));
+    }
+
+    private static long median(LongStream values) {
+        long[] sorted = values.sorted().toArray();
+        return sorted[(sorted.length - 1) / 2];
     }
 }

@@ -145,11 +145,12 @@ final class NodeReports {
             int underReplicated) {
         HeartbeatResponse.Builder wire =
                 HeartbeatResponse.newBuilder()
-                        .setNowMs(ClusterTime.of(snapshot).orElse(0))
                         .setVersion(snapshot.state().version())
                         .setUnderReplicated(underReplicated)
                         .setLevel(snapshot.state().level().value())
                         .setCluster(snapshot.state().id().map(ClusterId::value).orElse(0L));
+        ClusterTime.of(snapshot)
+                .ifPresent(now -> wire.setNowMs(now.ms()).setNowLagMsMax(now.lagMsMax()));
         for (ReplicaReport replica : report.replicas()) {
             if (snapshot.state().retired().contains(replica.partition())) {
                 if (!QuorumRecovery.isSource(snapshot, replica.partition())) {

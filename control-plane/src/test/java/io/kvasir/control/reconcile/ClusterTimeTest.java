@@ -15,7 +15,7 @@ import io.kvasir.model.cluster.StorageId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +105,18 @@ class ClusterTimeTest {
         assertThat(timeAfter(6_000)).hasValue(NOW_MS);
     }
 
+    /// After a restart of the whole cluster, every first heartbeat is slow.
+    @Test
+    void mayLagUntilMostReadingsAreConfirmed() {
+        join("n1", "n2", "n3");
+        hear("n1", 6_000, NOW_MS - 1_600, 0);
+        hear("n2", 6_000, NOW_MS - 1_600, 0);
+        hear("n3", 6_000, NOW_MS);
+        assertThat(estimateAfter(6_000)).hasValue(new ClusterTime(NOW_MS - 1_600, 3_000));
+        hear("n2", 6_000, NOW_MS);
+        assertThat(estimateAfter(6_000)).hasValue(new ClusterTime(NOW_MS, 0));
+    }
+
     private static Node node(String name) {
         return new Node(new NodeId(name), new StorageId("s"), "h:1", "h:2", "");
     }
@@ -135,7 +147,11 @@ class ClusterTimeTest {
                                 .withClock(clockMs, promptMs));
     }
 
-    private OptionalLong timeAfter(long millis) {
+    private Optional<Long> timeAfter(long millis) {
+        return estimateAfter(millis).map(ClusterTime::ms);
+    }
+
+    private Optional<ClusterTime> estimateAfter(long millis) {
         return ClusterTime.of(
                 new ClusterSnapshot(
                         state,

@@ -86,7 +86,12 @@ final class Assignments {
     }
 
     private static HeartbeatResponse withoutVolatileFields(HeartbeatResponse response) {
-        return response.toBuilder().clearVersion().clearUnderReplicated().clearNowMs().build();
+        return response.toBuilder()
+                .clearVersion()
+                .clearUnderReplicated()
+                .clearNowMs()
+                .clearNowLagMsMax()
+                .build();
     }
 
     /// The control plane's time in the retained response, in milliseconds; 0 if unknown. After a

@@ -83,9 +83,6 @@ public final class StorageNode implements AutoCloseable {
     private static final int READ_THREADS = Math.max(4, 2 * CORES);
     private static final Duration FIRST_REPORT_TIMEOUT = Duration.ofSeconds(10);
 
-    /// A process's first RPC can use up its whole deadline before it is sent.
-    private static final int FIRST_REPORTS_MAX = 2;
-
     private static final Duration TOKEN_SWEEPS = Duration.ofSeconds(10);
     private static final Duration EXPIRY_SWEEPS = Duration.ofSeconds(1);
     private static final Duration COUNT_SWEEPS = Duration.ofSeconds(1);
@@ -127,9 +124,6 @@ public final class StorageNode implements AutoCloseable {
 
     /// One extra heartbeat reports all partitions that change at about the same time.
     private final AtomicBoolean reportQueued = new AtomicBoolean();
-
-    /// Confined to the heartbeat thread.
-    private long unansweredReports;
 
     private volatile @Nullable ScheduledExecutorService heartbeats;
     private volatile boolean closing;
@@ -482,9 +476,9 @@ public final class StorageNode implements AutoCloseable {
         every(beats, config.timing().heartbeat(), this::heartbeat);
     }
 
-    /// Waits for the cluster time in the first heartbeat response. Until then the local clock would
-    /// timestamp writes, and a clock that is a day ahead would also skew all later writes. If no
-    /// control plane responds, the node serves anyway.
+    /// Waits for the cluster time in the first heartbeat responses. Until then the local clock
+    /// would timestamp writes, and a clock that is a day ahead would also skew all later writes. If
+    /// no control plane responds, the node serves anyway.
     private void awaitFirstReport() {
         try {
             if (!reported.await(FIRST_REPORT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -535,21 +529,21 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private void heartbeat() {
-        if (controlPlane == null
-                || reportTo(controlPlane)
-                || ++unansweredReports >= FIRST_REPORTS_MAX) {
-            reported.countDown();
+        if (controlPlane != null) {
+            if (!hasReported()) {
+                // A process's first RPC takes seconds or times out, so it is no use for the time.
+                reportTo(controlPlane);
+            }
+            reportTo(controlPlane);
         }
+        reported.countDown();
         orders.round(System.nanoTime());
         indexSweeps.runIf(indexes.hasIndexes());
     }
 
-    /// @return whether a control plane responded
-    private boolean reportTo(ControlPlaneLink link) {
+    private void reportTo(ControlPlaneLink link) {
         long askedNanos = System.nanoTime();
-        Optional<HeartbeatResponse> answer = link.report(report(link.isRejected()));
-        answer.ifPresent(told -> assign(told, askedNanos));
-        return answer.isPresent();
+        link.report(report(link.isRejected())).ifPresent(response -> assign(response, askedNanos));
     }
 
     private HeartbeatRequest.Builder report(boolean withInventory) {
@@ -585,9 +579,9 @@ public final class StorageNode implements AutoCloseable {
 
     private void assign(HeartbeatResponse response, long askedNanos) {
         if (membership.isOwn(response)) {
+            clusterClock.update(response.getNowMs(), response.getNowLagMsMax(), askedNanos);
             capacity.accept(response.getSharesList());
             assignments.accept(response.toBuilder().clearShares().build());
-            clusterClock.update(response.getNowMs(), askedNanos);
         }
     }
 

@@ -29,18 +29,29 @@ public final class ClusterClock {
     }
 
     /// Applies a time report, which was accurate at some moment between the request and now. An
-    /// existing estimate within that interval is kept.
+    /// existing estimate within that interval is kept, and so is the machine's clock at first.
     ///
     /// @param clusterMs the control plane's time; 0 if it reported none
+    /// @param lagMsMax how far the control plane's time may be behind
     /// @param requestedNanos when the request was sent, by the monotonic clock
-    public void update(long clusterMs, long requestedNanos) {
+    public void update(long clusterMs, int lagMsMax, long requestedNanos) {
         if (clusterMs <= 0) {
             return;
         }
         long now = nanos.getAsLong();
+        long latest =
+                clusterMs
+                        + lagMsMax
+                        + Math.max(0, TimeUnit.NANOSECONDS.toMillis(now - requestedNanos));
         Sample before = last;
-        long known = before == null || before.isRestored() ? clusterMs : before.at(now);
-        long latest = clusterMs + Math.max(0, TimeUnit.NANOSECONDS.toMillis(now - requestedNanos));
+        long known;
+        if (before == null || before.isRestored()) {
+            long own = wallMillis.getAsLong();
+            // Without a plausible estimate, err toward the past, which the next report corrects.
+            known = own <= latest ? own : clusterMs;
+        } else {
+            known = before.at(now);
+        }
         last = new Sample(Math.clamp(known, clusterMs, latest), now, false);
     }
 

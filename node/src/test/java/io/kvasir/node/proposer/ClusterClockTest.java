@@ -15,7 +15,7 @@ class ClusterClockTest {
     private final ClusterClock clock = new ClusterClock(() -> nanos, () -> wallMs, true);
 
     private void hear(long clusterMs) {
-        clock.update(clusterMs, nanos);
+        clock.update(clusterMs, 0, nanos);
     }
 
     private void pass(long millis) {
@@ -48,8 +48,31 @@ class ClusterClockTest {
         hear(NOW_MS);
         long asked = nanos;
         pass(5_000);
-        clock.update(NOW_MS + 10, asked);
+        clock.update(NOW_MS + 10, 0, asked);
         assertThat(clock.millis()).isEqualTo(NOW_MS + 5_000);
+    }
+
+    @Test
+    void delayedFirstReportKeepsCorrectWallClock() {
+        long asked = nanos;
+        pass(1_600);
+        clock.update(NOW_MS + 10, 0, asked);
+        assertThat(clock.millis()).isEqualTo(NOW_MS + 1_600);
+    }
+
+    @Test
+    void reportThatMayLagDoesNotMoveTimeBackward() {
+        for (int report = 0; report < 2; report++) {
+            clock.update(NOW_MS - 1_600, 3_000, nanos);
+            assertThat(clock.millis()).isEqualTo(NOW_MS);
+        }
+    }
+
+    @Test
+    void wrongWallClockStartsAtEarliestPossibleTime() {
+        wallMs += DAY_MS;
+        clock.update(NOW_MS, 3_000, nanos);
+        assertThat(clock.millis()).isEqualTo(NOW_MS);
     }
 
     @Test
