@@ -33,7 +33,8 @@ final class AllFeatures implements AutoCloseable {
                     "metrics and health checks",
                     "encrypted backups",
                     "consumer groups",
-                    "queue-like tables");
+                    "queue-like tables",
+                    "cache eviction");
 
     private static final int SECRET_BYTES = 32;
     private static final String USERS =
@@ -76,6 +77,7 @@ final class AllFeatures implements AutoCloseable {
                                 .map(Network::clientsAddress)
                                 .orElse("127.0.0.1"));
         cluster.nodes().forEach(node -> node.change("tracing-endpoint", traces.url()));
+        shrinkCaches(cluster.nodes().getFirst());
         for (ServerProcess controlPlane : cluster.controlPlanes()) {
             controlPlane.change("users", users);
             controlPlane.change("enforce-capacity", "all");
@@ -87,6 +89,13 @@ final class AllFeatures implements AutoCloseable {
             router.change("tracing-endpoint", traces.url());
             router.change("tracing-sample-one-in", "20");
         }
+    }
+
+    /// Makes a node flush, compact and evict blocks as it would with far more data.
+    private static void shrinkCaches(ServerProcess node) {
+        node.change("block-cache", "2MB");
+        node.change("write-buffer", "2MB");
+        node.change("item-cache", "0");
     }
 
     private static String secret() {
