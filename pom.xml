@@ -21,6 +21,9 @@
     <module>common/ratis-internals</module>
     <module>common/replication</module>
     <module>common/routing</module>
+    <module>common/cache</module>
+    <module>common/partiql</module>
+    <module>common/streams</module>
     <module>common/json</module>
     <module>common/archive</module>
     <module>common/jobs</module>
@@ -106,6 +109,9 @@
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-ratis-internals</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cache</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-partiql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-streams</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-json</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-archive</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-jobs</artifactId><version>${project.version}</version></dependency>

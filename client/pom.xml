@@ -16,6 +16,9 @@
 
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cache</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-partiql</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-streams</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
   </dependencies>
 

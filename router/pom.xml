@@ -11,6 +11,9 @@
 
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cache</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-partiql</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-streams</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-jobs</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-runtime</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-access</artifactId></dependency>

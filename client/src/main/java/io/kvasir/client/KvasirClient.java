@@ -1,6 +1,7 @@
 package io.kvasir.client;
 
 import io.grpc.MethodDescriptor;
+import io.kvasir.cache.ReplyCache;
 import io.kvasir.client.transport.Connector;
 import io.kvasir.client.transport.Credentials;
 import io.kvasir.client.transport.DirectTransport;
@@ -22,7 +23,6 @@ import io.kvasir.proto.Errors;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
-import io.kvasir.routing.cache.ReplyCache;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.retry.Backoff;
 import java.nio.file.Path;

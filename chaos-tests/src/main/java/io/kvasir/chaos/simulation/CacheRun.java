@@ -1,5 +1,9 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.cache.KeyConditions;
+import io.kvasir.cache.ReplyCache;
+import io.kvasir.cache.ReplyCache.Hit;
+import io.kvasir.cache.Token;
 import io.kvasir.chaos.simulation.SimulatedCache.Found;
 import io.kvasir.chaos.workload.CacheHistory;
 import io.kvasir.model.Bytes;
@@ -19,10 +23,6 @@ import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.ExpressionCache;
-import io.kvasir.routing.cache.KeyConditions;
-import io.kvasir.routing.cache.ReplyCache;
-import io.kvasir.routing.cache.ReplyCache.Hit;
-import io.kvasir.routing.cache.Token;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.history.Result;

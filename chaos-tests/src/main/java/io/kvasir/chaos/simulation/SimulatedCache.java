@@ -1,6 +1,10 @@
 package io.kvasir.chaos.simulation;
 
 import io.grpc.stub.StreamObserver;
+import io.kvasir.cache.ChangeList;
+import io.kvasir.cache.ReplyCache;
+import io.kvasir.cache.ReplyCache.Hit;
+import io.kvasir.cache.Token;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -13,10 +17,6 @@ import io.kvasir.proto.internal.v1.PartitionRef;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ListChangedResponse;
-import io.kvasir.routing.cache.ChangeList;
-import io.kvasir.routing.cache.ReplyCache;
-import io.kvasir.routing.cache.ReplyCache.Hit;
-import io.kvasir.routing.cache.Token;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

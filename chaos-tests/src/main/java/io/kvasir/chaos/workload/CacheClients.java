@@ -1,6 +1,7 @@
 package io.kvasir.chaos.workload;
 
 import io.grpc.Deadline;
+import io.kvasir.cache.ChangeLists;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.Switchable;
 import io.kvasir.client.BatchGet;
@@ -226,7 +227,7 @@ final class CacheClients implements AutoCloseable {
     private boolean isUnsupported() {
         try {
             DataPlane.await(
-                    core.changeLists()
+                    new ChangeLists(core)
                             .list(
                                     ListChangedRequest.newBuilder().setTable(table).build(),
                                     deadline()));

@@ -9,11 +9,12 @@ import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.request.EncodedItem;
-import io.kvasir.routing.stream.Change;
-import io.kvasir.routing.stream.ChangePage;
-import io.kvasir.routing.stream.Position;
-import io.kvasir.routing.stream.ReadChanges;
-import io.kvasir.routing.stream.Shard;
+import io.kvasir.streams.Change;
+import io.kvasir.streams.ChangePage;
+import io.kvasir.streams.ChangeStreams;
+import io.kvasir.streams.Position;
+import io.kvasir.streams.ReadChanges;
+import io.kvasir.streams.Shard;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -45,6 +46,7 @@ final class DirectStreamPath implements StreamAccessPath {
                     ErrorCode.UNSUPPORTED);
 
     private final RoutingCore core;
+    private final ChangeStreams streams;
     private final RandomGenerator random;
     private final Recorder recorder;
     private final long timeoutMillis;
@@ -54,6 +56,7 @@ final class DirectStreamPath implements StreamAccessPath {
     DirectStreamPath(
             RoutingCore core, RandomGenerator random, Recorder recorder, Duration timeout) {
         this.core = core;
+        this.streams = ChangeStreams.of(core);
         this.random = random;
         this.recorder = recorder;
         this.timeoutMillis = timeout.toMillis();
@@ -70,8 +73,7 @@ final class DirectStreamPath implements StreamAccessPath {
                 call(by ->
                         table(table, by)
                                 .thenCompose(found ->
-                                        core.streams()
-                                                .shards(found, found.streams().getLast(), by)));
+                                        streams.shards(found, found.streams().getLast(), by)));
         shards.forEach(shard -> known.put(shard.id(), shard));
         return shards.stream().map(shard -> new Part(shard.id(), shard.parent())).toList();
     }
@@ -94,20 +96,16 @@ final class DirectStreamPath implements StreamAccessPath {
                 call(by ->
                         table(table, by)
                                 .thenCompose(found ->
-                                        core.streams()
-                                                .read(
-                                                        new ReadChanges(
-                                                                found,
-                                                                found.streams().getLast(),
-                                                                Objects.requireNonNull(
-                                                                        known.get(shard)),
-                                                                after,
-                                                                1
-                                                                        + random.nextInt(
-                                                                                PAGE_CHANGES_MAX),
-                                                                PAGE_BYTES_MAX,
-                                                                wait),
-                                                        by)));
+                                        streams.read(
+                                                new ReadChanges(
+                                                        found,
+                                                        found.streams().getLast(),
+                                                        Objects.requireNonNull(known.get(shard)),
+                                                        after,
+                                                        1 + random.nextInt(PAGE_CHANGES_MAX),
+                                                        PAGE_BYTES_MAX,
+                                                        wait),
+                                                by)));
         return new Page(
                 page.changes().stream().map(change -> told(shard, change)).toList(),
                 page.next().map(next -> sequence(next).toString()));

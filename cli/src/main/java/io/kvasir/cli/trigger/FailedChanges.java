@@ -15,7 +15,7 @@ import io.kvasir.model.item.AttributeValue.NumberValue;
 import io.kvasir.model.item.AttributeValue.StringValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
-import io.kvasir.routing.group.GroupName;
+import io.kvasir.streams.group.GroupName;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.Arrays;

@@ -2,6 +2,8 @@ package io.kvasir.client.transport;
 
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
+import io.kvasir.cache.ChangeLists;
+import io.kvasir.partiql.StatementService;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.BatchExecuteStatementRequest;
@@ -30,16 +32,16 @@ import io.kvasir.proto.v1.WatchRequest;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
-import io.kvasir.routing.group.GroupService;
-import io.kvasir.routing.partiql.StatementService;
 import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactWrite;
 import io.kvasir.routing.rpc.CallResult;
-import io.kvasir.routing.watch.TableWatches;
 import io.kvasir.routing.wire.DataReplies;
 import io.kvasir.routing.wire.DataRequests;
 import io.kvasir.routing.wire.TransactionReplies;
 import io.kvasir.routing.wire.TransactionRequests;
+import io.kvasir.streams.ChangeStreams;
+import io.kvasir.streams.group.GroupService;
+import io.kvasir.streams.watch.TableWatches;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -73,6 +75,7 @@ public final class DirectTransport implements Transport {
     private final RoutingCore core;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final StatementService statements;
+    private final ChangeLists changeLists;
     private final TableWatches watches;
     private final GroupService groups;
 
@@ -80,8 +83,10 @@ public final class DirectTransport implements Transport {
     public DirectTransport(RoutingCore core) {
         this.core = core;
         this.statements = new StatementService(core.data(), core.tables()::serving, threads);
-        this.watches = new TableWatches(core.streams(), core.tables());
-        this.groups = new GroupService(core, threads);
+        this.changeLists = new ChangeLists(core);
+        ChangeStreams streams = ChangeStreams.of(core);
+        this.watches = new TableWatches(streams, core.tables());
+        this.groups = new GroupService(core, streams, threads);
     }
 
     @Override
@@ -91,7 +96,7 @@ public final class DirectTransport implements Transport {
         try {
             reply =
                     switch (request) {
-                        case ListChangedRequest poll -> core.changeLists().list(poll, deadline);
+                        case ListChangedRequest poll -> changeLists.list(poll, deadline);
                         case TakeChangesRequest take -> groups.take(take, caller(method, deadline));
                         case SettleChangesRequest settle ->
                                 groups.settle(settle, caller(method, deadline));

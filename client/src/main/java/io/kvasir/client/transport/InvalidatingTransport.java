@@ -2,6 +2,7 @@ package io.kvasir.client.transport;
 
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
+import io.kvasir.cache.ReplyCache;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.proto.ItemCodec;
@@ -19,7 +20,6 @@ import io.kvasir.proto.v1.TransactWriteRequest;
 import io.kvasir.proto.v1.UpdateItemRequest;
 import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.proto.v1.WatchRequest;
-import io.kvasir.routing.cache.ReplyCache;
 import io.kvasir.routing.rpc.CallResult;
 import java.util.concurrent.CompletableFuture;
 

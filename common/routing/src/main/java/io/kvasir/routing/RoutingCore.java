@@ -57,8 +57,8 @@ public final class RoutingCore implements AutoCloseable {
     private final MapWatcher watcher;
     private final DataPlane data;
     private final DataPlane dataWithExpired;
-    private final ChangeStreams streams;
-    private final ChangeLists changeLists;
+    private final StreamCalls streamCalls;
+    private final boolean strongIndexReads;
     private final BulkStorage bulk;
     private final TableAdmin tables;
     private final TableCatalog catalog;
@@ -110,9 +110,8 @@ public final class RoutingCore implements AutoCloseable {
                         barriers,
                         transactions,
                         config.strongIndexReads());
-        this.streams = new RoutedChangeStreams(new StreamCalls(execution), System::nanoTime);
-        this.changeLists =
-                new ChangeLists(catalog, new StreamCalls(execution), config.strongIndexReads());
+        this.streamCalls = new StreamCalls(execution);
+        this.strongIndexReads = config.strongIndexReads();
         this.bulk = new RoutedBulkStorage(execution);
         this.tables = new ControlPlaneTables(catalog, cache);
     }
@@ -172,12 +171,14 @@ public final class RoutingCore implements AutoCloseable {
         return dataWithExpired;
     }
 
-    public ChangeStreams streams() {
-        return streams;
+    /// The calls to storage nodes on which streams and caches are built.
+    public StreamCalls streamCalls() {
+        return streamCalls;
     }
 
-    public ChangeLists changeLists() {
-        return changeLists;
+    /// Whether every read of a global index must see all earlier writes.
+    public boolean strongIndexReads() {
+        return strongIndexReads;
     }
 
     public BulkStorage bulk() {

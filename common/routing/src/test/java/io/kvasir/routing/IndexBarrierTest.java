@@ -6,11 +6,9 @@ import static io.kvasir.routing.RoutingCoreFixture.item;
 import static io.kvasir.routing.RoutingCoreFixture.put;
 import static io.kvasir.routing.RoutingCoreFixture.within;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -20,7 +18,6 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.PassFeedRequest;
 import io.kvasir.proto.internal.v1.PassFeedResponse;
 import io.kvasir.proto.v1.Consistency;
-import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.request.ByIndex;
 import io.kvasir.routing.request.EncodedItem;
@@ -149,29 +146,6 @@ class IndexBarrierTest {
         assertThat(Stream.of(1, 2, 3).flatMap(number -> cluster.node(number).reads().stream()))
                 .singleElement()
                 .matches(read -> read.getConsistency() == Consistency.STRONG);
-    }
-
-    @Test
-    void indexIsNotCachedUnderOlderNodesOrStrongIndexReads() {
-        var poll =
-                ListChangedRequest.newBuilder()
-                        .setTable(FakeCluster.TABLE.name().value())
-                        .setIndex("by-text")
-                        .build();
-        assertThatThrownBy(() ->
-                        DataPlane.await(core.changeLists().list(poll, within(60_000).deadline())))
-                .isInstanceOfSatisfying(
-                        RequestFailedException.class,
-                        e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-        core.close();
-        core =
-                RoutingCore.start(
-                        RoutingCoreFixture.CONFIG.withStrongIndexReads(true), RoutingEvents.NONE);
-        core.cache().update(cluster.update(1));
-
-        assertThatThrownBy(() ->
-                        DataPlane.await(core.changeLists().list(poll, within(60_000).deadline())))
-                .hasMessageContaining("strong-index-reads");
     }
 
     @Test

@@ -21,10 +21,6 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ReadAdmission;
-import io.kvasir.proto.v1.BatchExecuteStatementRequest;
-import io.kvasir.proto.v1.Consistency;
-import io.kvasir.proto.v1.ExecuteStatementRequest;
-import io.kvasir.routing.partiql.StatementService;
 import io.kvasir.routing.request.BatchGet;
 import io.kvasir.routing.request.BatchGetReply;
 import io.kvasir.routing.request.ByIndex;
@@ -194,32 +190,6 @@ class RepeatedReadsTest {
         var index = Optional.of(new ByIndex(LOCAL.name(), false));
         Query query = new Query(TABLE, index, "pk = :p", false, COLLECTION.withLimit(2));
         assertThat(items(core.data().query(query, caller))).containsExactly(first, committed(1));
-    }
-
-    @Test
-    void selectResolvesLocksBeyondItsFirstPage() {
-        cluster.locks().commitDelete(at(1));
-        var request = ExecuteStatementRequest.newBuilder().setLimit(1);
-        request.getStatementBuilder().setText("SELECT * FROM things WHERE pk = 'a'");
-        request.getOptionsBuilder().setConsistency(Consistency.STRONG);
-        assertThat(DataPlane.await(statements().execute(request.build(), caller)).getItemsList())
-                .containsExactly(ItemCodec.toWire(committed(2)));
-    }
-
-    @Test
-    void batchOfSelectsReportsAThrottledKeyInsteadOfItsOldValue() {
-        node.throttleOnce(at(2));
-        var request = BatchExecuteStatementRequest.newBuilder();
-        request.addStatementsBuilder().setText("SELECT * FROM things WHERE pk = 'a' AND sk = 1");
-        request.addStatementsBuilder().setText("SELECT * FROM things WHERE pk = 'a' AND sk = 2");
-        request.getOptionsBuilder().setConsistency(Consistency.STRONG);
-        var reply = DataPlane.await(statements().executeBatch(request.build(), caller));
-        assertThat(reply.getResults(0).getItem()).isEqualTo(ItemCodec.toWire(committed(1)));
-        assertThat(reply.getResults(1).hasError()).isTrue();
-    }
-
-    private StatementService statements() {
-        return new StatementService(core.data(), core.tables()::serving, Runnable::run);
     }
 
     private static Bytes at(int sort) {

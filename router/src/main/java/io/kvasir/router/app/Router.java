@@ -5,6 +5,8 @@ import io.grpc.ServerInterceptor;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.user.UsersFile;
+import io.kvasir.cache.ChangeLists;
+import io.kvasir.partiql.StatementService;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Principals;
@@ -37,9 +39,6 @@ import io.kvasir.router.metrics.RouterMetrics;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
-import io.kvasir.routing.group.GroupService;
-import io.kvasir.routing.partiql.StatementService;
-import io.kvasir.routing.watch.TableWatches;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.Metrics;
@@ -52,6 +51,9 @@ import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.tls.ServerTls;
 import io.kvasir.runtime.trace.GrpcTracing;
 import io.kvasir.runtime.trace.Tracing;
+import io.kvasir.streams.ChangeStreams;
+import io.kvasir.streams.group.GroupService;
+import io.kvasir.streams.watch.TableWatches;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -112,6 +114,7 @@ public final class Router implements AutoCloseable {
             ServerTls tls,
             Optional<Tracing> tracing,
             RoutingCore core,
+            ChangeStreams streams,
             RouterCache cache,
             RequestLimit limit,
             UnsentResponses unsent,
@@ -127,7 +130,7 @@ public final class Router implements AutoCloseable {
             return Operations.of(
                     served(cache.dataWithExpired()),
                     core.tables(),
-                    core.streams(),
+                    streams,
                     jobs.features(),
                     config.dynamodb().arn(),
                     config.requestTimeout(),
@@ -168,6 +171,7 @@ public final class Router implements AutoCloseable {
                         tls,
                         tracing,
                         core,
+                        ChangeStreams.of(core),
                         cache,
                         limit,
                         unsentResponses(metrics),
@@ -207,20 +211,21 @@ public final class Router implements AutoCloseable {
         DataPlane data = shared.served(shared.cache.data());
         DataService dataService = dataService(config, core, data, dispatcher, shared.threads);
         ChangesService changes =
-                new ChangesService(new TableWatches(core.streams(), core.tables()), dispatcher);
+                new ChangesService(new TableWatches(shared.streams, core.tables()), dispatcher);
         shared.metrics.gauge(
                 "kvasir.change.watches", "Open change stream watches", changes::watches);
         Stream<BindableService> services =
                 Stream.of(
                         dataService,
                         changes,
-                        new CacheService(core.changeLists(), dispatcher),
+                        new CacheService(new ChangeLists(core), dispatcher),
                         new TablesService(
                                 core,
                                 shared.jobs.features().regions().tables(),
                                 dispatcher,
                                 tableWarnings(config.security(), core)),
-                        new GroupsService(new GroupService(core, shared.threads), dispatcher),
+                        new GroupsService(
+                                new GroupService(core, shared.streams, shared.threads), dispatcher),
                         new MaintenanceService(core, dispatcher, own, shared.threads),
                         new ClusterService(core, dispatcher));
         List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));

@@ -1,7 +1,7 @@
 package io.kvasir.router.app;
 
+import io.kvasir.cache.ReplyCache;
 import io.kvasir.router.grpc.CallDispatcher;
-import io.kvasir.routing.cache.ReplyCache;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
 import io.kvasir.runtime.trace.TracingConfig;

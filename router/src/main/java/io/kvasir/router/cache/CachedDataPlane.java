@@ -1,11 +1,11 @@
 package io.kvasir.router.cache;
 
+import io.kvasir.cache.ReplyCache;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
-import io.kvasir.routing.cache.ReplyCache;
 import io.kvasir.routing.request.BatchGet;
 import io.kvasir.routing.request.BatchGetReply;
 import io.kvasir.routing.request.BatchWrite;

@@ -1,6 +1,13 @@
 package io.kvasir.router.cache;
 
 import com.google.protobuf.ByteString;
+import io.kvasir.cache.BatchMisses;
+import io.kvasir.cache.Fill;
+import io.kvasir.cache.HeapSize;
+import io.kvasir.cache.KeyConditions;
+import io.kvasir.cache.ReplyCache;
+import io.kvasir.cache.ReplyCache.Hit;
+import io.kvasir.cache.Token;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -13,13 +20,6 @@ import io.kvasir.proto.ExpressionCache;
 import io.kvasir.proto.StoredForm;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
-import io.kvasir.routing.cache.BatchMisses;
-import io.kvasir.routing.cache.Fill;
-import io.kvasir.routing.cache.HeapSize;
-import io.kvasir.routing.cache.KeyConditions;
-import io.kvasir.routing.cache.ReplyCache;
-import io.kvasir.routing.cache.ReplyCache.Hit;
-import io.kvasir.routing.cache.Token;
 import io.kvasir.routing.request.BatchGet;
 import io.kvasir.routing.request.BatchGet.KeysOfTable;
 import io.kvasir.routing.request.BatchGetReply;

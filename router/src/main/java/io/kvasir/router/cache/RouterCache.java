@@ -1,12 +1,13 @@
 package io.kvasir.router.cache;
 
+import io.kvasir.cache.CacheCounts;
+import io.kvasir.cache.ChangeLists;
+import io.kvasir.cache.ReplyCache;
+import io.kvasir.cache.SystemEnvironment;
 import io.kvasir.model.table.CacheBound;
 import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
-import io.kvasir.routing.cache.CacheCounts;
-import io.kvasir.routing.cache.ReplyCache;
-import io.kvasir.routing.cache.SystemEnvironment;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -38,7 +39,8 @@ public final class RouterCache implements AutoCloseable {
                 bytesMax == 0
                         ? null
                         : new ReplyCache(
-                                bytesMax, new SystemEnvironment(core.changeLists()::list, timer));
+                                bytesMax,
+                                new SystemEnvironment(new ChangeLists(core)::list, timer));
         this.hitAges =
                 Timer.builder("kvasir.cache.hit.age")
                         .description("Staleness reported by cache hits")

@@ -1,10 +1,10 @@
 package io.kvasir.router.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.kvasir.cache.ChangeLists;
 import io.kvasir.proto.v1.CacheGrpc;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ListChangedResponse;
-import io.kvasir.routing.ChangeLists;
 
 /// The `kvasir.v1.Cache` service, which caches in clients poll.
 public final class CacheService extends CacheGrpc.CacheImplBase {

@@ -8,7 +8,7 @@ import io.kvasir.proto.v1.SettleChangesRequest;
 import io.kvasir.proto.v1.SettleChangesResponse;
 import io.kvasir.proto.v1.TakeChangesRequest;
 import io.kvasir.proto.v1.TakeChangesResponse;
-import io.kvasir.routing.group.GroupService;
+import io.kvasir.streams.group.GroupService;
 
 /// The `kvasir.v1.Groups` service, for consumer groups of streams.
 public final class GroupsService extends GroupsGrpc.GroupsImplBase {

@@ -1,6 +1,6 @@
 package io.kvasir.router.dynamodb.operation;
 
-import io.kvasir.routing.partiql.SelectReply;
+import io.kvasir.partiql.SelectReply;
 import io.kvasir.routing.request.BatchGetReply;
 import io.kvasir.routing.request.GetReply;
 import io.kvasir.routing.request.Page;

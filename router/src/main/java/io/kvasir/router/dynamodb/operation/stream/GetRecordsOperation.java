@@ -9,10 +9,10 @@ import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
-import io.kvasir.routing.stream.Change;
-import io.kvasir.routing.stream.ChangePage;
-import io.kvasir.routing.stream.ReadChanges;
-import io.kvasir.routing.stream.Shard;
+import io.kvasir.streams.Change;
+import io.kvasir.streams.ChangePage;
+import io.kvasir.streams.ReadChanges;
+import io.kvasir.streams.Shard;
 import java.time.InstantSource;
 
 /// The GetRecords operation.

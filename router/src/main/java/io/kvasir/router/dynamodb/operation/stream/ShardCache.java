@@ -2,7 +2,7 @@ package io.kvasir.router.dynamodb.operation.stream;
 
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.routing.stream.Shard;
+import io.kvasir.streams.Shard;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.kvasir.router.dynamodb.operation.stream;
 
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
-import io.kvasir.routing.stream.Position;
+import io.kvasir.streams.Position;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,0 @@
-/// Translation of PartiQL statements into requests of the routing core, and pagination of SELECTs.
-@NullMarked
-package io.kvasir.routing.partiql;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Live watches of whole tables' changes (`kvasir.v1.Changes`), for routers and direct clients.
-@NullMarked
-package io.kvasir.routing.watch;
-
-import org.jspecify.annotations.NullMarked;

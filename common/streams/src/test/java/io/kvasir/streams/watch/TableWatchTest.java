@@ -1,0 +1,226 @@
+package io.kvasir.streams.watch;
+
+import static io.kvasir.streams.StreamsFixture.core;
+import static io.kvasir.streams.StreamsFixture.failure;
+import static io.kvasir.streams.StreamsFixture.item;
+import static io.kvasir.streams.StreamsFixture.within;
+import static io.kvasir.testkit.cluster.FakeCluster.TABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.table.ItemKeys;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.v1.ItemChange;
+import io.kvasir.proto.v1.WatchRequest;
+import io.kvasir.proto.v1.WatchResponse;
+import io.kvasir.proto.v1.WatchStart;
+import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.RoutingCore;
+import io.kvasir.streams.ChangeStreams;
+import io.kvasir.testkit.cluster.FakeCluster;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class TableWatchTest {
+    private FakeCluster cluster;
+    private RoutingCore core;
+    private TableWatches watches;
+
+    @BeforeEach
+    void start() {
+        cluster = new FakeCluster(2);
+        connect();
+    }
+
+    private void connect() {
+        core = core(cluster);
+        watches = new TableWatches(ChangeStreams.of(core), core.tables());
+    }
+
+    @AfterEach
+    void stop() {
+        core.close();
+        cluster.close();
+    }
+
+    private long change(String name, int count) {
+        Map<Bytes, ByteString> items = new LinkedHashMap<>();
+        for (int i = 0; i < count; i++) {
+            Item item = item(name, i, "v");
+            items.put(ItemKeys.ofItem(TABLE, item), ItemCodec.toBytes(item));
+        }
+        return cluster.stream().change(items);
+    }
+
+    private static WatchRequest.Builder request() {
+        return WatchRequest.newBuilder().setTable(TABLE.name().value());
+    }
+
+    private TableWatch begin(WatchRequest.Builder request) {
+        return DataPlane.await(watches.begin(request.build(), within(10_000)));
+    }
+
+    private static WatchResponse next(TableWatch watch) {
+        try {
+            return WatchResponse.parseFrom(
+                    DataPlane.await(watch.next()).orElseThrow().toByteString());
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void deliversEachChangeOnceInOrderPerItem() {
+        for (long seed = 1; seed <= 3; seed++) {
+            Random random = new Random(seed);
+            stop();
+            start();
+            int before = random.nextInt(40);
+            for (int i = 0; i < before; i++) {
+                change("k" + random.nextInt(20), 1 + random.nextInt(4));
+            }
+            TableWatch watch = begin(request().setStart(WatchStart.BEGINNING));
+            Map<Item, Long> latest = new HashMap<>();
+            Set<List<Object>> seen = new HashSet<>();
+            int written = 0;
+            int child = 2;
+            while (written < 60 || seen.size() < cluster.stream().changes().size()) {
+                for (int i = random.nextInt(3); i > 0 && written < 60; i--, written++) {
+                    change("k" + random.nextInt(20), 1 + random.nextInt(4));
+                }
+                if (random.nextInt(8) == 0 && child < 6) {
+                    Item at = item("k" + random.nextInt(20), 0, "v");
+                    cluster.split(ItemKeys.ofItem(TABLE, at), child++);
+                }
+                if (seen.size() == cluster.stream().changes().size()) {
+                    continue;
+                }
+                WatchResponse told = next(watch);
+                for (ItemChange change : told.getChangesList()) {
+                    Item key = ItemCodec.fromWire(change.getKey());
+                    assertThat(seen.add(List.of(key, change.getVersion()))).isTrue();
+                    assertThat(latest.getOrDefault(key, 0L)).isLessThan(change.getVersion());
+                    latest.put(key, change.getVersion());
+                }
+                if (random.nextInt(4) == 0) {
+                    watch.close();
+                    watch = begin(request().setPosition(told.getPosition()));
+                }
+            }
+            watch.close();
+        }
+    }
+
+    @Test
+    void watchFromNowDeliversOnlyLaterWrites() {
+        change("a", 3);
+        TableWatch watch = begin(request().setStart(WatchStart.NOW));
+        assertThat(next(watch).getChangesList()).isEmpty();
+        change("b", 1);
+        assertThat(next(watch).getChangesList())
+                .singleElement()
+                .satisfies(change ->
+                        assertThat(ItemCodec.fromWire(change.getNewItem()))
+                                .isEqualTo(item("b", 0, "v")));
+        watch.close();
+    }
+
+    @Test
+    void idleWatchReceivesItsPosition() {
+        TableWatch watch = begin(request().setStart(WatchStart.NOW));
+        ByteString begun = next(watch).getPosition();
+        WatchResponse beat = next(watch);
+        assertThat(begun.isEmpty()).isFalse();
+        assertThat(beat.getChangesList()).isEmpty();
+        watch.close();
+        change("b", 2);
+        TableWatch later = begin(request().setPosition(beat.getPosition()));
+        List<ItemChange> found = new ArrayList<>();
+        while (found.size() < 2) {
+            found.addAll(next(later).getChangesList());
+        }
+        assertThat(found).hasSize(2);
+        later.close();
+    }
+
+    @Test
+    void rejectsAnInvalidRequestNamingTheField() {
+        assertThat(failure(watches.begin(request().build(), within(5_000))).message())
+                .contains("start, time_ms and position are missing");
+        assertThat(
+                        failure(
+                                        watches.begin(
+                                                request()
+                                                        .setPosition(ByteString.copyFromUtf8("no"))
+                                                        .build(),
+                                                within(5_000)))
+                                .code())
+                .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+        assertThat(failure(watches.begin(request().setTimeMs(-1).build(), within(5_000))).message())
+                .contains("time_ms is -1");
+    }
+
+    @Test
+    void rejectsAPositionInAShardThatWasTrimmedAsAWhole() {
+        change("a", 1);
+        ByteString before = position(request().setStart(WatchStart.NOW));
+        change("a", 1);
+        cluster.split(ItemKeys.ofItem(TABLE, item("b", 0, "v")), 2);
+        core.close();
+        connect();
+        ByteString after = position(request().setStart(WatchStart.NOW));
+        cluster.stream().trimClosedShards();
+
+        assertThat(
+                        failure(
+                                        watches.begin(
+                                                request().setPosition(before).build(),
+                                                within(10_000)))
+                                .code())
+                .isEqualTo(ErrorCode.TRIMMED);
+        ByteString resumed = position(request().setPosition(after));
+        long version = change("a", 1);
+        try (TableWatch watch = begin(request().setPosition(resumed))) {
+            assertThat(next(watch).getChangesList()).isEmpty();
+            assertThat(next(watch).getChanges(0).getVersion()).isEqualTo(version);
+        }
+    }
+
+    private ByteString position(WatchRequest.Builder request) {
+        try (TableWatch watch = begin(request)) {
+            return next(watch).getPosition();
+        }
+    }
+
+    @Test
+    void trimmedChangesEndAWatch() {
+        change("a", 1);
+        TableWatch first = begin(request().setStart(WatchStart.BEGINNING));
+        assertThat(next(first).getChangesList()).isEmpty();
+        ByteString position = next(first).getPosition();
+        first.close();
+        change("a", 1);
+        cluster.stream().trim(change("a", 1));
+        // The first watch's last poll may have buffered these changes in its routing core.
+        core.close();
+        connect();
+        TableWatch late = begin(request().setPosition(position));
+        assertThat(next(late).getChangesList()).isEmpty();
+        assertThat(failure(late.next()).code()).isEqualTo(ErrorCode.TRIMMED);
+    }
+}
