@@ -3,11 +3,13 @@ package io.kvasir.router.access;
 import io.kvasir.access.policy.Account;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
-import io.kvasir.router.dynamodb.operation.TableArn;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +21,8 @@ public record Resource(Optional<TableName> table, String path) {
     private static final String STREAM = "/stream/";
     private static final String OBJECTS = "arn:aws:s3:::";
     private static final String ALL_STREAMS = STREAM + "*";
+    private static final DateTimeFormatter LABEL =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
 
     /// The resource `*`, for actions on the account or the cluster.
     public static final Resource ACCOUNT = new Resource(Optional.empty(), "*");
@@ -41,6 +45,11 @@ public record Resource(Optional<TableName> table, String path) {
                             + Limits.TABLE_NAME_CHARS_MAX);
         }
         return name.map(index -> new Resource(table, "/index/" + index)).orElse(this);
+    }
+
+    /// Returns the last part of a stream's ARN: its creation time.
+    public static String label(ChangeStream stream) {
+        return LABEL.format(stream.createdAt());
     }
 
     public Resource stream(String label) {
@@ -83,9 +92,7 @@ public record Resource(Optional<TableName> table, String path) {
                 found.map(Table::streams).orElse(List.of()).stream()
                         .map(each ->
                                 new Resolved(
-                                        stream(TableArn.label(each)),
-                                        each.tags(),
-                                        each.resourcePolicy()))
+                                        stream(label(each)), each.tags(), each.resourcePolicy()))
                         .filter(each -> path.equals(ALL_STREAMS) || equals(each.resource()))
                         .toList();
         return streams.isEmpty()

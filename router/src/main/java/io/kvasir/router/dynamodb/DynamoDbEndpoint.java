@@ -38,7 +38,6 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -58,10 +57,6 @@ public final class DynamoDbEndpoint implements HttpHandler {
 
     /// Larger bodies are parsed off the event loop.
     private static final int QUICK_BODY_BYTES_MAX = 64 * 1024;
-
-    /// The operations that have large responses and no effect.
-    private static final Set<String> READS =
-            Set.of("GetItem", "BatchGetItem", "Query", "Scan", "TransactGetItems", "GetRecords");
 
     private static final String TARGET = "x-amz-target";
     private static final String DONE = "done";
@@ -193,7 +188,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
 
     private HttpReply success(@Nullable Operation operation, String contentType, byte[] body) {
         Reservation memory =
-                operation != null && READS.contains(operation.name())
+                operation != null && operation.isLargeRead()
                         ? unsent.tryAdd(body.length, () -> {})
                                 .orElseThrow(() -> ErrorMapping.exception(unsent.throttled()))
                         : Reservation.NONE;
@@ -318,7 +313,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
             throw Operations.none(request.header(TARGET));
         }
         Structure input = RequestReader.read(body.array(), operation.input());
-        operation.checkConstraints(input);
+        operation.constraints().accept(input);
         String host = request.headers().getOrDefault("host", "");
         Supplier<String> region = () -> Authenticator.region(request);
         if (access.isEmpty()) {

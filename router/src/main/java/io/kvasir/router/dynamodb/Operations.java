@@ -19,9 +19,13 @@ import io.kvasir.router.dynamodb.operation.batch.BatchOperations;
 import io.kvasir.router.dynamodb.operation.item.ItemOperations;
 import io.kvasir.router.dynamodb.operation.partiql.PartiqlOperations;
 import io.kvasir.router.dynamodb.operation.query.QueryOperations;
+import io.kvasir.router.dynamodb.operation.resource.PolicyOperations;
+import io.kvasir.router.dynamodb.operation.resource.TagOperations;
 import io.kvasir.router.dynamodb.operation.stream.StreamOperations;
+import io.kvasir.router.dynamodb.operation.table.DisabledFeatures;
 import io.kvasir.router.dynamodb.operation.table.ReplicaUpdates;
 import io.kvasir.router.dynamodb.operation.table.TableOperations;
+import io.kvasir.router.dynamodb.operation.table.TimeToLiveOperations;
 import io.kvasir.router.dynamodb.operation.throughput.AutoScalingOperations;
 import io.kvasir.router.dynamodb.operation.throughput.InsightsOperations;
 import io.kvasir.router.dynamodb.operation.transaction.TransactionOperations;
@@ -54,8 +58,6 @@ public final class Operations {
                     "UpdateGlobalTableSettings",
                     "UpdateKinesisStreamingDestination");
 
-    private static final String PREFIX = "DynamoDB_20120810.";
-
     private final Map<String, Operation> byName = new LinkedHashMap<>();
 
     private final Optional<RegionalCalls> regional;
@@ -82,19 +84,19 @@ public final class Operations {
             Duration timeout,
             InstantSource clock) {
         Core core = new Core(items, tables, streams, timeout);
+        var replicas =
+                new ReplicaUpdates(core, features.regions(), features.strong(), arn.region());
         List<Operation> all = new ArrayList<>();
         all.addAll(ItemOperations.all(core));
         all.addAll(QueryOperations.all(core));
         all.addAll(BatchOperations.all(core));
         all.addAll(TransactionOperations.all(core));
         all.addAll(PartiqlOperations.all(core));
-        all.addAll(
-                TableOperations.all(
-                        core,
-                        new ReplicaUpdates(
-                                core, features.regions(), features.strong(), arn.region()),
-                        arn,
-                        clock));
+        all.addAll(new TableOperations(core, replicas, arn, clock).all());
+        all.addAll(new TimeToLiveOperations(core).all());
+        all.addAll(new DisabledFeatures(core).all());
+        all.addAll(new TagOperations(core, arn).all());
+        all.addAll(new PolicyOperations(core, arn).all());
         all.addAll(AutoScalingOperations.all(core, arn));
         all.addAll(InsightsOperations.all(core));
         all.addAll(StreamOperations.all(core, arn, clock));
@@ -112,18 +114,19 @@ public final class Operations {
             Operation operation, Structure request, Bytes body, Call call) {
         Optional<byte[]> forwarded =
                 operation.blocks()
-                        ? regional.flatMap(calls -> calls.forward(request, body, call))
+                        ? regional.flatMap(calls -> calls.forward(operation, request, body, call))
                         : Optional.empty();
         if (forwarded.isPresent()) {
             return CompletableFuture.completedFuture(forwarded.get());
         }
         if (call.guard() instanceof RequestGuard guard) {
-            OperationRules.check(operation.name(), request, guard);
+            operation.authorize(request, guard);
             if (operation.blocks()) {
-                regional.ifPresent(calls -> calls.authorizeStrongReplica(request, call, guard));
+                regional.ifPresent(
+                        calls -> calls.authorizeStrongReplica(operation, request, call, guard));
             }
         }
-        return operation.handle(request, call);
+        return operation.handler().handle(request, call);
     }
 
     /// Executes a request that another region forwarded for its replica of a table.
@@ -153,7 +156,7 @@ public final class Operations {
     public static DynamoDbException none(@Nullable String target) {
         String text = target == null ? "" : target;
         String name = text.substring(text.indexOf('.') + 1);
-        return text.startsWith(PREFIX) && NOT_SUPPORTED.contains(name)
+        return text.startsWith(Operation.DYNAMODB + ".") && NOT_SUPPORTED.contains(name)
                 ? Unsupported.operation(name)
                 : DynamoDbException.of(DynamoDbErrorType.UNKNOWN_OPERATION, "");
     }

@@ -14,18 +14,16 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.RequestReader;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.CacheAge;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Forwarding;
 import io.kvasir.router.dynamodb.operation.Operation;
-import io.kvasir.router.dynamodb.operation.table.ReplicaUpdates;
-import io.kvasir.router.dynamodb.operation.table.ResourceArn;
+import io.kvasir.router.dynamodb.operation.resource.ResourceArn;
 import io.kvasir.router.region.MultiRegion;
 import io.kvasir.routing.Guard;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,22 +41,19 @@ import org.jspecify.annotations.Nullable;
 record RegionalCalls(Core core, MultiRegion regions, String local) {
     private static final String NOT_FORWARDABLE =
             "Only calls about the regional settings of table ";
-    private static final Set<String> READS =
-            Set.of("DescribeTable", "DescribeContinuousBackups", "ListTagsOfResource");
-    private static final Set<String> WRITES =
-            Set.of("UpdateContinuousBackups", "TagResource", "UntagResource");
 
     /// A request without JSON. Its response is the `kvasir.v1.Table` in Base64.
     private static final String GET_REPLICA = "GetReplica";
 
     /// Authorizes a call for another region, and returns its response. Empty if the call is for
     /// this region, which has to authorize it.
-    Optional<byte[]> forward(Structure request, Bytes body, Call call) {
-        if (!isRegional(call.operation(), request) || call.region().get().equals(local)) {
+    Optional<byte[]> forward(Operation operation, Structure request, Bytes body, Call call) {
+        Forwarding forwarding = operation.forwarding().apply(request);
+        if (forwarding == Forwarding.NONE || call.region().get().equals(local)) {
             return Optional.empty();
         }
         Optional<Table> global =
-                table(request, call)
+                table(forwarding, request, call)
                         .filter(table ->
                                 GlobalTables.route(table, call.region().get()).isPresent());
         if (global.isEmpty()) {
@@ -67,16 +62,16 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
         Table table = global.get();
         try {
             if (call.guard() instanceof RequestGuard guard) {
-                OperationRules.check(
-                        call.operation(),
+                operation.authorize(
                         request,
                         guard.inRegion(
-                                call.region().get(), () -> replica(table, request, call, guard)));
+                                call.region().get(),
+                                () -> replica(table, operation, request, call, guard)));
             }
             return Optional.of(
-                    send(table, call, call.operation(), new String(body.array(), UTF_8)));
+                    send(table, call, operation.name(), new String(body.array(), UTF_8)));
         } catch (DynamoDbException e) {
-            if (fallsBack(call, e)) {
+            if (fallsBack(operation, request, e)) {
                 return Optional.empty();
             }
             throw e;
@@ -84,7 +79,8 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
     }
 
     /// Reads the replica that a call is for.
-    private Table replica(Table table, Structure request, Call call, RequestGuard guard) {
+    private Table replica(
+            Table table, Operation operation, Structure request, Call call, RequestGuard guard) {
         try {
             return ClusterCodec.fromWire(
                     io.kvasir.proto.v1.Table.parseFrom(
@@ -96,20 +92,17 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                 // The other region runs a version without GET_REPLICA.
                 return table;
             }
-            if (!fallsBack(call, e)) {
+            if (!fallsBack(operation, request, e)) {
                 // Only a permitted caller may learn of the failure.
-                OperationRules.check(
-                        call.operation(),
-                        request,
-                        guard.inRegion(call.region().get(), () -> table));
+                operation.authorize(request, guard.inRegion(call.region().get(), () -> table));
             }
             throw e;
         }
     }
 
-    /// An application that has failed over may still sign for the region that is down.
-    private static boolean fallsBack(Call call, DynamoDbException e) {
-        return call.operation().equals("DescribeTable") && e.error().type().status() >= 500;
+    private static boolean fallsBack(Operation operation, Structure request, DynamoDbException e) {
+        return operation.forwarding().apply(request) == Forwarding.READ_WITH_FALLBACK
+                && e.error().type().status() >= 500;
     }
 
     private byte[] send(Table table, Call call, String operation, String json) {
@@ -124,28 +117,27 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                         .orElseThrow());
     }
 
-    /// The regions of a strongly consistent table share its tags and policy, but each has its own
-    /// recovery and deletion protection. Changing those also needs the permission for that region.
-    void authorizeStrongReplica(Structure request, Call call, RequestGuard guard) {
-        if (!(call.operation().equals("UpdateContinuousBackups")
-                        || isProtection(call.operation(), request))
-                || call.region().get().equals(local)) {
+    /// Changing a regional setting of a strongly consistent table also needs the permission for
+    /// that region.
+    void authorizeStrongReplica(
+            Operation operation, Structure request, Call call, RequestGuard guard) {
+        Forwarding forwarding = operation.forwarding().apply(request);
+        if (forwarding != Forwarding.WRITE_ALWAYS_REGIONAL || call.region().get().equals(local)) {
             return;
         }
         String region = call.region().get();
-        table(request, call)
+        table(forwarding, request, call)
                 .filter(table ->
                         table.managed().strongReplicas().stream()
                                 .anyMatch(replica -> replica.region().equals(region)))
-                .ifPresent(table ->
-                        OperationRules.check(
-                                call.operation(), request, guard.inRegion(region, () -> table)));
+                .ifPresent(
+                        table -> operation.authorize(request, guard.inRegion(region, () -> table)));
     }
 
     /// A change must not reach the wrong region just because the map lacks a new replica.
-    private Optional<Table> table(Structure request, Call call) {
+    private Optional<Table> table(Forwarding forwarding, Structure request, Call call) {
         try {
-            return READS.contains(call.operation())
+            return forwarding.isRead()
                     ? core.tables().cached(name(request))
                     : Optional.of(core.described(call, name(request)));
         } catch (DynamoDbException e) {
@@ -169,29 +161,20 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                         Base64.getEncoder()
                                 .encodeToString(ClusterCodec.toWire(replica).toByteArray()));
             }
-            if (operations.apply(parts[0]) instanceof BlockingOperation operation) {
+            @Nullable Operation operation = operations.apply(parts[0]);
+            if (operation != null && operation.blocks()) {
                 Structure request = RequestReader.read(parts[1].getBytes(UTF_8), operation.input());
-                operation.checkConstraints(request);
-                if (isRegional(operation.name(), request) && name(request).equals(table)) {
-                    return encode("", new String(operation.execute(request, call), UTF_8));
+                operation.constraints().accept(request);
+                if (operation.forwarding().apply(request) != Forwarding.NONE
+                        && name(request).equals(table)) {
+                    byte[] response = operation.handler().handle(request, call).join();
+                    return encode("", new String(response, UTF_8));
                 }
             }
             throw DynamoDbException.validation(NOT_FORWARDABLE + table + " can be forwarded");
         } catch (DynamoDbException e) {
             return encode(e.error().type().name(), e.error().message());
         }
-    }
-
-    private static boolean isRegional(String operation, Structure request) {
-        return READS.contains(operation)
-                || WRITES.contains(operation)
-                || isProtection(operation, request);
-    }
-
-    private static boolean isProtection(String operation, Structure request) {
-        return operation.equals("UpdateTable")
-                && request.has("DeletionProtectionEnabled")
-                && !ReplicaUpdates.isAnyIn(request);
     }
 
     private static TableName name(Structure request) {

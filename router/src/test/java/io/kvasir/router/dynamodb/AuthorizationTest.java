@@ -9,15 +9,15 @@ import io.grpc.Deadline;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.access.AccessControl;
-import io.kvasir.router.access.Origin;
-import io.kvasir.router.access.RequestGuard;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
-import io.kvasir.router.http.Peer;
+import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.request.PageOptions;
 import io.kvasir.routing.request.Scan;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -155,21 +155,24 @@ class AuthorizationTest {
         table.grant("{Effect:'Allow',Action:'*',Resource:'*',Condition:{" + condition + "}}");
     }
 
+    private static Operations operations() {
+        MemoryCluster cluster = new MemoryCluster();
+        return Operations.of(
+                cluster,
+                cluster,
+                cluster.streams(),
+                LocalEndpoint.FEATURES,
+                TableArn.DEFAULT,
+                Duration.ofMinutes(1),
+                InstantSource.system());
+    }
+
     @Test
     void everyOperationIsCovered() {
-        MemoryCluster cluster = new MemoryCluster();
-        Operations operations =
-                Operations.of(
-                        cluster,
-                        cluster,
-                        cluster.streams(),
-                        LocalEndpoint.FEATURES,
-                        TableArn.DEFAULT,
-                        Duration.ofMinutes(1),
-                        InstantSource.system());
+        Operations operations = operations();
 
         assertThat(all().map(Row::operation))
-                .as("a new operation needs a rule in OperationRules and a row here")
+                .as("a new operation needs a row here")
                 .hasSameElementsAs(operations.names());
         assertThat(OTHERS.lines().map(Row::parse))
                 .as("a rule may block on the control plane")
@@ -185,6 +188,30 @@ class AuthorizationTest {
 
         table.grant(row.statement("Allow") + "," + OTHER_END_OF_COPIES);
         assertThat(table.asAnn(row.operation(), row.request())).doesNotContain(DENIED);
+    }
+
+    /// A forwarded request runs without a guard. Those that are accepted find no table here.
+    @Test
+    void otherRegionsReachOnlyRegionalSettings() {
+        Operations operations = operations();
+        Stream<Row> accepted =
+                all().filter(row -> {
+                    String request = row.operation() + "\n" + table.json(row.request());
+                    byte[] response =
+                            operations.handleForwarded(
+                                    new TableName("tab"), request.getBytes(StandardCharsets.UTF_8));
+                    return !new String(response, StandardCharsets.UTF_8)
+                            .endsWith("can be forwarded");
+                });
+
+        assertThat(accepted.map(Row::operation))
+                .containsExactlyInAnyOrder(
+                        "DescribeTable",
+                        "DescribeContinuousBackups",
+                        "UpdateContinuousBackups",
+                        "ListTagsOfResource",
+                        "TagResource",
+                        "UntagResource");
     }
 
     @Test
@@ -219,19 +246,19 @@ class AuthorizationTest {
     }
 
     @Test
-    void deniesOperationWithoutRuleAndCallerWithoutGuard() {
+    void operationCannotBeDeclaredWithoutRule() {
+        Shape.Structure input = Shape.structure("SearchVectorsInput");
+
+        assertThatThrownBy(() -> Operation.blocking(input, null, (_, _) -> new byte[0]))
+                .hasMessage("SearchVectors has no access rule");
+    }
+
+    @Test
+    void deniesCallerWithoutGuard() {
         MemoryCluster cluster = new MemoryCluster();
-        AccessControl control = table.control(cluster);
-        RequestGuard root =
-                control.begin(
-                        new Origin("dynamodb", "SearchVectors", new Peer("127.0.0.1", true)),
-                        "root",
-                        "NONE");
         Scan scan = new Scan(new TableName("tab"), PageOptions.DEFAULT);
         Caller unguarded = Caller.anonymous("Scan", Deadline.after(1, TimeUnit.MINUTES));
 
-        assertThatThrownBy(() -> OperationRules.check("SearchVectors", null, root))
-                .hasMessage("SearchVectors has no access rule");
         assertThatThrownBy(
                         () -> DataPlane.await(AccessControl.guard(cluster).scan(scan, unguarded)))
                 .hasMessageStartingWith("PERMISSION_DENIED");

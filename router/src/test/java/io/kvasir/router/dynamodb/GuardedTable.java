@@ -106,7 +106,7 @@ final class GuardedTable implements AutoCloseable {
         return response;
     }
 
-    private String json(String members) {
+    String json(String members) {
         return IndexedTable.json(
                         "{"
                                 + members.replace("@T", ARN)

@@ -1,38 +1,131 @@
 package io.kvasir.router.dynamodb.operation;
 
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.Errors;
+import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
+import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.validation.ConstraintCheck;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
-/// An operation of the DynamoDB API.
-public interface Operation {
-    /// The part of `X-Amz-Target` after the dot.
-    String name();
+/// The declaration of an operation of the DynamoDB API. A request is parsed by the shape, checked
+/// against the constraints, authorized by the rule and then passed to the handler.
+///
+/// @param service the part of `X-Amz-Target` before the dot
+/// @param name the part of `X-Amz-Target` after the dot
+/// @param constraints the checks that DynamoDB's framework applies before the operation
+/// @param blocks whether the rule or the handler may block, and therefore needs its own thread
+/// @param isLargeRead whether the operation has no effect and its response can be large, so that it
+///   is throttled while the memory for unsent responses is full
+public record Operation(
+        String service,
+        String name,
+        Shape.Structure input,
+        Consumer<Structure> constraints,
+        AccessRule rule,
+        Handler<CompletableFuture<byte[]>> handler,
+        boolean blocks,
+        Function<Structure, Forwarding> forwarding,
+        boolean isLargeRead) {
+    /// The service of all operations except those of the Streams API.
+    public static final String DYNAMODB = "DynamoDB_20120810";
 
-    /// The part of `X-Amz-Target` before the dot.
-    default String service() {
-        return "DynamoDB_20120810";
-    }
-
-    Shape.Structure input();
-
-    /// Runs the checks that DynamoDB's framework applies before the operation.
+    /// The implementation of an operation.
     ///
-    /// @throws DynamoDbException ValidationException
-    default void checkConstraints(Structure request) {
-        ConstraintCheck.check(request);
+    /// @param <R> the response JSON, or a future of it
+    @FunctionalInterface
+    public interface Handler<R> {
+        /// Completes validation and executes the request.
+        ///
+        /// @throws DynamoDbException if the request is invalid or fails
+        R handle(Structure request, Call call);
     }
 
-    /// Whether `handle` may block and therefore needs its own thread.
-    default boolean blocks() {
-        return false;
+    public Operation {
+        Objects.requireNonNull(rule, name + " has no access rule");
     }
 
-    /// Completes validation and executes the request.
+    /// Declares an operation that runs on its own thread, because it has several steps or is
+    /// infrequent.
     ///
-    /// @return the response JSON, or a future that fails with a DynamoDbException
-    /// @throws DynamoDbException if the request is invalid
-    CompletableFuture<byte[]> handle(Structure request, Call call);
+    /// @param input named after the operation, with the suffix `Input` or `Request`
+    public static Operation blocking(
+            Shape.Structure input, AccessRule rule, Handler<byte[]> handler) {
+        return of(
+                input,
+                rule,
+                (request, call) -> CompletableFuture.completedFuture(handler.handle(request, call)),
+                true);
+    }
+
+    /// Declares an operation that runs on the event loop. Neither the rule nor the handler may
+    /// block.
+    ///
+    /// @param input as for [#blocking]
+    public static Operation async(
+            Shape.Structure input, AccessRule rule, Handler<CompletableFuture<byte[]>> handler) {
+        return of(input, rule, handler, false);
+    }
+
+    private static Operation of(
+            Shape.Structure input,
+            AccessRule rule,
+            Handler<CompletableFuture<byte[]>> handler,
+            boolean blocks) {
+        String name = input.name().replaceFirst("(Input|Request)$", "");
+        return new Operation(
+                DYNAMODB,
+                name,
+                input,
+                ConstraintCheck::check,
+                rule,
+                handler,
+                blocks,
+                _ -> Forwarding.NONE,
+                false);
+    }
+
+    public Operation inService(String other) {
+        return new Operation(
+                other, name, input, constraints, rule, handler, blocks, forwarding, isLargeRead);
+    }
+
+    /// Replaces the check of the shape's constraints.
+    public Operation withConstraints(Consumer<Structure> check) {
+        return new Operation(
+                service, name, input, check, rule, handler, blocks, forwarding, isLargeRead);
+    }
+
+    /// Adds a check that runs before the constraints.
+    public Operation checkingFirst(Consumer<Structure> check) {
+        return withConstraints(check.andThen(constraints));
+    }
+
+    /// Only blocking operations can be forwarded.
+    public Operation forwardedAs(Function<Structure, Forwarding> kind) {
+        return new Operation(
+                service, name, input, constraints, rule, handler, blocks, kind, isLargeRead);
+    }
+
+    public Operation asLargeRead() {
+        return new Operation(
+                service, name, input, constraints, rule, handler, blocks, forwarding, true);
+    }
+
+    /// Applies the rule.
+    ///
+    /// @throws DynamoDbException if the request is denied or names an invalid resource
+    public void authorize(Structure request, RequestGuard guard) {
+        try {
+            rule.check(name, request, guard);
+        } catch (RequestFailedException | InvalidArgumentException e) {
+            throw ErrorMapping.exception(Errors.of(e));
+        }
+    }
 }

@@ -1,8 +1,7 @@
 package io.kvasir.router.dynamodb.operation;
 
 import io.kvasir.model.table.ChangeStream;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
+import io.kvasir.router.access.Resource;
 
 /// A factory for the ARNs of tables and streams.
 ///
@@ -11,9 +10,6 @@ import java.time.format.DateTimeFormatter;
 public record TableArn(String region, String account) {
     /// The default, with the example account of AWS's documentation.
     public static final TableArn DEFAULT = new TableArn("us-east-1", "123456789012");
-
-    private static final DateTimeFormatter LABEL =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
 
     /// Returns the ARN of the AWS-managed key, which DynamoDB uses for tables without a customer
     /// key.
@@ -27,14 +23,10 @@ public record TableArn(String region, String account) {
 
     /// A stream ARN consists of the table ARN and the stream's creation time.
     public String of(String table, ChangeStream stream) {
-        return of(table) + "/stream/" + label(stream);
+        return of(table) + "/stream/" + Resource.label(stream);
     }
 
     public String ofBackup(String table, String id) {
         return of(table) + "/backup/" + id;
-    }
-
-    public static String label(ChangeStream stream) {
-        return LABEL.format(stream.createdAt());
     }
 }

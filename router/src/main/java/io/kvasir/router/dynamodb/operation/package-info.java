@@ -1,5 +1,5 @@
-/// The operation interface and the code that operations share; subpackages hold the operations by
-/// feature. Operations call the routing core and do not depend on HTTP.
+/// The declaration of an operation and the code that operations share; subpackages hold the
+/// operations by feature. Operations call the routing core and do not depend on HTTP.
 @NullMarked
 package io.kvasir.router.dynamodb.operation;
 

@@ -67,14 +67,13 @@ public final class ParameterCheck {
         }
     }
 
-    /// Checks the constraints of a single-item write. The table name is checked first, unless the
-    /// item or key is missing; then all violations are reported together.
-    public static void constraintsOfWrite(Structure request, String item) {
+    /// Checks the table name and the operator of a single-item write ahead of the other
+    /// constraints. If the item or key is missing, all violations are reported together instead.
+    public static void tableAndOperatorOfWrite(Structure request, String item) {
         if (request.has(item)) {
             ConstraintCheck.checkAlone(request, "TableName");
         }
         operatorOfWrite(request, item);
-        ConstraintCheck.check(request);
     }
 
     /// An unknown `ConditionalOperator` is reported separately, with its own message. If the item

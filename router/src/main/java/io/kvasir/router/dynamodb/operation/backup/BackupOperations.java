@@ -11,13 +11,15 @@ import io.kvasir.proto.v1.CreateBackupRequest;
 import io.kvasir.proto.v1.DeleteBackupRequest;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListBackupsResponse;
+import io.kvasir.router.access.RequestGuard;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
-import io.kvasir.router.dynamodb.operation.SimpleOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.table.TableDescription;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -49,18 +51,29 @@ public final class BackupOperations {
 
     public List<Operation> all() {
         return List.of(
-                new SimpleOperation(
+                Operation.blocking(
                         structure("CreateBackupInput")
                                 .require("TableName", Shapes.TABLE)
                                 .require("BackupName", Shapes.NEW_TABLE),
+                        AccessRule.ON_TABLE,
                         this::create),
-                new SimpleOperation(
+                Operation.blocking(
                         structure("DescribeBackupInput").require("BackupArn", BackupCalls.ARN),
+                        BackupOperations::authorizeOnBackup,
                         (request, call) -> description(calls.named(request, call))),
-                new SimpleOperation(
+                Operation.blocking(
                         structure("DeleteBackupInput").require("BackupArn", BackupCalls.ARN),
+                        BackupOperations::authorizeOnBackup,
                         this::delete),
-                new SimpleOperation(LIST, this::list));
+                Operation.blocking(
+                        LIST,
+                        AccessRule.on(request -> AccessRule.listed(request, "TableName")),
+                        this::list));
+    }
+
+    private static void authorizeOnBackup(String action, Structure request, RequestGuard guard) {
+        ChildArn arn = ChildArn.parse("backup", request.text("BackupArn", ""));
+        guard.copies().requireOnBackup(action, Resource.of(arn.table()), arn.id());
     }
 
     private byte[] create(Structure request, Call call) {

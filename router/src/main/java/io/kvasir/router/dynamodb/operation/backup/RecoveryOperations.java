@@ -16,10 +16,11 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Forwarding;
 import io.kvasir.router.dynamodb.operation.Operation;
-import io.kvasir.router.dynamodb.operation.SimpleOperation;
 import io.kvasir.router.dynamodb.operation.table.TableNameCheck;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -52,12 +53,16 @@ public final class RecoveryOperations {
 
     public List<Operation> all() {
         return List.of(
-                new SimpleOperation(UPDATE, this::update, TableNameCheck::requireLength),
-                new SimpleOperation(
-                        structure("DescribeContinuousBackupsInput")
-                                .require("TableName", Shapes.TABLE),
-                        this::describe,
-                        TableNameCheck::requireLength));
+                Operation.blocking(UPDATE, AccessRule.ON_TABLE, this::update)
+                        .checkingFirst(TableNameCheck::requireLength)
+                        .forwardedAs(_ -> Forwarding.WRITE_ALWAYS_REGIONAL),
+                Operation.blocking(
+                                structure("DescribeContinuousBackupsInput")
+                                        .require("TableName", Shapes.TABLE),
+                                AccessRule.ON_TABLE,
+                                this::describe)
+                        .checkingFirst(TableNameCheck::requireLength)
+                        .forwardedAs(_ -> Forwarding.READ));
     }
 
     private byte[] update(Structure request, Call call) {

@@ -8,14 +8,16 @@ import io.kvasir.model.table.Table;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.RestoreTableRequest;
+import io.kvasir.router.access.RequestGuard;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
-import io.kvasir.router.dynamodb.operation.SimpleOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.table.RestoreOverrides;
 import io.kvasir.router.dynamodb.operation.table.TableDescription;
@@ -50,13 +52,25 @@ public final class RestoreOperations {
     }
 
     public List<Operation> all() {
+        AccessRule rule = (_, request, guard) -> authorize(request, guard);
         return List.of(
-                new SimpleOperation(FROM_BACKUP, this::restore),
-                new SimpleOperation(TO_TIME, this::restore));
+                Operation.blocking(FROM_BACKUP, rule, this::restore),
+                Operation.blocking(TO_TIME, rule, this::restore));
+    }
+
+    private static void authorize(Structure request, RequestGuard guard) {
+        Resource table =
+                request.has("BackupArn")
+                        ? Resource.of(
+                                ChildArn.parse("backup", request.text("BackupArn", "")).table())
+                        : Resource.TABLES;
+        guard.copies()
+                .requireRestore(
+                        source(request), table, AccessRule.named(request, "TargetTableName"));
     }
 
     /// Returns the state that a request of either operation asks for.
-    public static RestoreSource source(Structure request) {
+    private static RestoreSource source(Structure request) {
         RestoreSource.Builder source = RestoreSource.newBuilder();
         if (request.has("BackupArn")) {
             return source.setBackupId(ChildArn.parse("backup", request.text("BackupArn", "")).id())

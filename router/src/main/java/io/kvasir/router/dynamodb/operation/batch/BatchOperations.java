@@ -1,5 +1,9 @@
 package io.kvasir.router.dynamodb.operation.batch;
 
+import io.kvasir.router.access.Permission;
+import io.kvasir.router.access.RequestGuard;
+import io.kvasir.router.access.Resource;
+import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
 import java.util.List;
@@ -9,6 +13,23 @@ public final class BatchOperations {
     private BatchOperations() {}
 
     public static List<Operation> all(Core core) {
-        return List.of(new BatchGetItemOperation(core), new BatchWriteItemOperation(core));
+        return List.of(
+                Operation.blocking(
+                                BatchGetItemHandler.INPUT,
+                                BatchOperations::precheck,
+                                new BatchGetItemHandler(core))
+                        .withConstraints(BatchGetItemHandler::checkConstraints)
+                        .asLargeRead(),
+                Operation.blocking(
+                                BatchWriteItemHandler.INPUT,
+                                BatchOperations::precheck,
+                                new BatchWriteItemHandler(core))
+                        .checkingFirst(BatchWriteItemHandler::requireTables));
+    }
+
+    private static void precheck(String action, Structure request, RequestGuard guard) {
+        for (String table : request.entries("RequestItems").keySet()) {
+            guard.precheck(Permission.dynamoDb(action, Resource.of(Core.name(table))));
+        }
     }
 }

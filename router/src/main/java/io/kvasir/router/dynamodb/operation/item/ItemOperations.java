@@ -1,7 +1,9 @@
 package io.kvasir.router.dynamodb.operation.item;
 
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
+import io.kvasir.router.dynamodb.validation.ParameterCheck;
 import java.util.List;
 
 /// The list of single-item operations.
@@ -10,9 +12,27 @@ public final class ItemOperations {
 
     public static List<Operation> all(Core core) {
         return List.of(
-                new GetItemOperation(core),
-                new PutItemOperation(core),
-                new UpdateItemOperation(core),
-                new DeleteItemOperation(core));
+                Operation.async(
+                                GetItemHandler.INPUT,
+                                AccessRule.IN_DATA_PLANE,
+                                new GetItemHandler(core))
+                        .asLargeRead(),
+                Operation.async(
+                                PutItemHandler.INPUT,
+                                AccessRule.IN_DATA_PLANE,
+                                new PutItemHandler(core))
+                        .checkingFirst(
+                                request -> ParameterCheck.tableAndOperatorOfWrite(request, "Item")),
+                Operation.async(
+                                UpdateItemHandler.INPUT,
+                                AccessRule.IN_DATA_PLANE,
+                                new UpdateItemHandler(core))
+                        .checkingFirst(
+                                request -> ParameterCheck.tableAndOperatorOfWrite(request, "Key")),
+                Operation.async(
+                                DeleteItemHandler.INPUT,
+                                AccessRule.IN_DATA_PLANE,
+                                new DeleteItemHandler(core))
+                        .checkingFirst(request -> ParameterCheck.operatorOfWrite(request, "Key")));
     }
 }

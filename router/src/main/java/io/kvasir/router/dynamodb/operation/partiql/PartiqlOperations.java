@@ -1,5 +1,6 @@
 package io.kvasir.router.dynamodb.operation.partiql;
 
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
 import java.util.List;
@@ -9,9 +10,18 @@ public final class PartiqlOperations {
     private PartiqlOperations() {}
 
     public static List<Operation> all(Core core) {
+        // The guard prechecks each statement once it is parsed, before its table is looked up.
+        AccessRule rule = AccessRule.IN_DATA_PLANE;
         return List.of(
-                new ExecuteStatementOperation(core),
-                new BatchExecuteStatementOperation(core),
-                new ExecuteTransactionOperation(core));
+                Operation.blocking(
+                        ExecuteStatementHandler.INPUT, rule, new ExecuteStatementHandler(core)),
+                Operation.blocking(
+                        BatchExecuteStatementHandler.INPUT,
+                        rule,
+                        new BatchExecuteStatementHandler(core)),
+                Operation.blocking(
+                        ExecuteTransactionHandler.INPUT,
+                        rule,
+                        new ExecuteTransactionHandler(core)));
     }
 }

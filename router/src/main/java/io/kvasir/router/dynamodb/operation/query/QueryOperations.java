@@ -1,7 +1,9 @@
 package io.kvasir.router.dynamodb.operation.query;
 
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
+import io.kvasir.router.dynamodb.validation.ParameterCheck;
 import java.util.List;
 
 /// The list of paginated read operations.
@@ -9,6 +11,11 @@ public final class QueryOperations {
     private QueryOperations() {}
 
     public static List<Operation> all(Core core) {
-        return List.of(new QueryOperation(core), new ScanOperation(core));
+        return List.of(
+                Operation.blocking(QueryHandler.INPUT, AccessRule.PRECHECK, new QueryHandler(core))
+                        .checkingFirst(request -> ParameterCheck.operator(request, ""))
+                        .asLargeRead(),
+                Operation.blocking(ScanHandler.INPUT, AccessRule.PRECHECK, new ScanHandler(core))
+                        .asLargeRead());
     }
 }

@@ -9,80 +9,50 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
-import io.kvasir.router.dynamodb.operation.SimpleOperation;
-import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import java.util.ArrayList;
 import java.util.List;
 
 /// The operations that read features which Kvasir does not have. Infrastructure tools call them for
 /// every table, so they respond as DynamoDB does when the feature is not in use.
-final class DisabledFeatures {
-
-    private final Core core;
-
-    DisabledFeatures(Core core) {
-        this.core = core;
-    }
-
-    List<Operation> all() {
-        List<Operation> all = new ArrayList<>(lists());
-        all.addAll(lookups());
-        all.add(
-                new SimpleOperation(
-                        structure("DescribeKinesisStreamingDestinationInput")
-                                .require("TableName", Shapes.TABLE),
-                        this::describeKinesis));
-        return all;
-    }
-
-    private static List<Operation> lists() {
+public record DisabledFeatures(Core core) {
+    public List<Operation> all() {
         return List.of(
-                emptyList(
-                        "GlobalTables",
+                Operation.blocking(
                         structure("ListGlobalTablesInput")
                                 .with("ExclusiveStartGlobalTableName", Shapes.NEW_TABLE)
                                 .with("Limit", integer(1, Integer.MAX_VALUE))
-                                .with("RegionName", text())));
+                                .with("RegionName", text()),
+                        AccessRule.ON_ACCOUNT,
+                        (_, _) -> listGlobalTables()),
+                globalTableNotFound("DescribeGlobalTableInput"),
+                globalTableNotFound("DescribeGlobalTableSettingsInput"),
+                Operation.blocking(
+                        structure("DescribeKinesisStreamingDestinationInput")
+                                .require("TableName", Shapes.TABLE),
+                        AccessRule.ON_TABLE,
+                        this::describeKinesis));
     }
 
-    private static List<Operation> lookups() {
-        String noGlobalTable = "Global table with name: '%s' does not exist.";
-        return List.of(
-                notFound(
-                        structure("DescribeGlobalTableInput")
-                                .require("GlobalTableName", Shapes.NEW_TABLE),
-                        DynamoDbErrorType.GLOBAL_TABLE_NOT_FOUND,
-                        noGlobalTable),
-                notFound(
-                        structure("DescribeGlobalTableSettingsInput")
-                                .require("GlobalTableName", Shapes.NEW_TABLE),
-                        DynamoDbErrorType.GLOBAL_TABLE_NOT_FOUND,
-                        noGlobalTable));
+    private static byte[] listGlobalTables() {
+        return JsonReply.object(reply -> {
+            reply.startList("GlobalTables");
+            reply.endList();
+        });
     }
 
-    private static Operation emptyList(String member, Shape.Structure input) {
-        return new SimpleOperation(
-                input,
-                (_, _) ->
-                        JsonReply.object(reply -> {
-                            reply.startList(member);
-                            reply.endList();
-                        }));
-    }
-
-    /// @param message `%s` stands for the request's only member
-    private static Operation notFound(
-            Shape.Structure input, DynamoDbErrorType type, String message) {
-        String member = input.members().getFirst().name();
-        return new SimpleOperation(
-                input,
+    private static Operation globalTableNotFound(String input) {
+        return Operation.blocking(
+                structure(input).require("GlobalTableName", Shapes.NEW_TABLE),
+                AccessRule.ON_ACCOUNT,
                 (request, _) -> {
                     throw DynamoDbException.of(
-                            type, message.replace("%s", request.text(member, "")));
+                            DynamoDbErrorType.GLOBAL_TABLE_NOT_FOUND,
+                            "Global table with name: '%s' does not exist."
+                                    .formatted(request.text("GlobalTableName", "")));
                 });
     }
 

@@ -89,7 +89,7 @@ public final class ReplicaUpdates {
                                 .with("MaxReadRequestUnits", wholeLong(Long.MIN_VALUE)));
     }
 
-    public static boolean isAnyIn(Structure request) {
+    static boolean isAnyIn(Structure request) {
         return MEMBERS.stream().anyMatch(request::has);
     }
 

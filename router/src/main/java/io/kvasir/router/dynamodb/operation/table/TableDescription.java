@@ -10,6 +10,7 @@ import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.model.table.managed.RestoreSummary;
 import io.kvasir.proto.v1.TableReplica;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.strong.StrongTables;
@@ -141,7 +142,7 @@ public record TableDescription(Table table, TableArn arn, Instant now, String re
     /// A disabled stream still appears as the latest stream.
     private void stream(JsonReply reply, ChangeStream stream) throws IOException {
         streamSpecification(reply, "StreamSpecification", stream);
-        reply.text("LatestStreamLabel", TableArn.label(stream));
+        reply.text("LatestStreamLabel", Resource.label(stream));
         reply.text("LatestStreamArn", arn.of(table.name().value(), stream));
     }
 

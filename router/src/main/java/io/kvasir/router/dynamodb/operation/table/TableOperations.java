@@ -1,35 +1,111 @@
 package io.kvasir.router.dynamodb.operation.table;
 
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableName;
+import io.kvasir.router.access.Resource;
+import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
+import io.kvasir.router.dynamodb.error.DynamoDbException;
+import io.kvasir.router.dynamodb.json.JsonReply;
+import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Forwarding;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
+import io.kvasir.router.dynamodb.shape.Shape;
+import io.kvasir.router.dynamodb.shape.Shapes;
+import io.kvasir.routing.TableAdmin.TablePage;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// The list of table operations.
-public final class TableOperations {
-    private TableOperations() {}
+/// The operations that create, describe, list, update and delete tables.
+public record TableOperations(
+        Core core, ReplicaUpdates replicas, TableArn arn, InstantSource clock) {
+    private static final int TABLES_MAX = 100;
+    private static final Shape.Structure DESCRIBE =
+            Shape.structure("DescribeTableInput").require("TableName", Shapes.TABLE);
+    private static final Shape.Structure LIST =
+            Shape.structure("ListTablesInput")
+                    .with("ExclusiveStartTableName", Shapes.NEW_TABLE)
+                    .with("Limit", Shape.integer(1, TABLES_MAX));
+    private static final Shape.Structure DELETE =
+            Shape.structure("DeleteTableInput").require("TableName", Shapes.TABLE);
 
-    public static List<Operation> all(
-            Core core, ReplicaUpdates replicas, TableArn arn, InstantSource clock) {
-        List<Operation> managing =
-                List.of(
-                        new CreateTableOperation(core, arn, clock),
-                        new DescribeTableOperation(core, arn, clock),
-                        new DeleteTableOperation(core, replicas, arn, clock),
-                        new ListTablesOperation(core),
-                        new UpdateTableOperation(core, replicas, arn, clock),
-                        new TagResourceOperation(core, arn),
-                        new UntagResourceOperation(core, arn),
-                        new ListTagsOfResourceOperation(core, arn),
-                        new UpdateTimeToLiveOperation(core),
-                        new DescribeTimeToLiveOperation(core));
-        return Stream.of(
-                        managing,
-                        new PolicyOperations(core, arn).all(),
-                        new DisabledFeatures(core).all())
-                .flatMap(List::stream)
-                .toList();
+    public List<Operation> all() {
+        return List.of(
+                Operation.blocking(
+                                CreateTableHandler.INPUT,
+                                CreateTableHandler::authorize,
+                                new CreateTableHandler(core, arn, clock))
+                        .checkingFirst(CreateTableHandler::checkName),
+                Operation.blocking(DESCRIBE, AccessRule.ON_TABLE, this::describe)
+                        .checkingFirst(TableNameCheck::requireLength)
+                        .forwardedAs(_ -> Forwarding.READ_WITH_FALLBACK),
+                Operation.blocking(LIST, AccessRule.on(_ -> Resource.TABLES), this::list),
+                Operation.blocking(
+                                UpdateTableHandler.INPUT,
+                                UpdateTableHandler::authorize,
+                                new UpdateTableHandler(core, replicas, arn, clock))
+                        .checkingFirst(TableNameCheck::requireLength)
+                        .forwardedAs(UpdateTableHandler::forwarding),
+                Operation.blocking(DELETE, AccessRule.ON_TABLE, this::delete)
+                        .checkingFirst(TableNameCheck::requireLength));
+    }
+
+    private byte[] describe(Structure request, Call call) {
+        Table table = core.described(call, Core.name(request.text("TableName", "")));
+        return JsonReply.object(reply ->
+                new TableDescription(table, arn, clock.instant(), call.region().get())
+                        .write(reply, "Table"));
+    }
+
+    private byte[] list(Structure request, Call call) {
+        Optional<TableName> after =
+                Optional.ofNullable(request.text("ExclusiveStartTableName")).map(TableName::new);
+        @Nullable Long limit = request.whole("Limit");
+        int tables = limit == null ? TABLES_MAX : limit.intValue();
+        TablePage page = core.await(call, by -> core.tables().list(after, tables, by));
+        return JsonReply.object(reply -> {
+            reply.startList("TableNames");
+            for (TableName name : page.tables()) {
+                reply.element(name.value());
+            }
+            reply.endList();
+            if (page.lastEvaluatedTable().isPresent()) {
+                reply.text("LastEvaluatedTableName", page.lastEvaluatedTable().get().value());
+            }
+        });
+    }
+
+    private byte[] delete(Structure request, Call call) {
+        TableName name = Core.name(request.text("TableName", ""));
+        Table table = core.described(call, name);
+        requireUnused(table);
+        Table deleted = replicas.delete(table, call);
+        Table shown = deleted.in(Table.State.DELETING);
+        return JsonReply.object(reply ->
+                new TableDescription(shown, arn, clock.instant()).write(reply, "TableDescription"));
+    }
+
+    /// Rejects the request if the table is being created or deleted.
+    private static void requireUnused(Table table) {
+        String doing =
+                switch (table.state()) {
+                    case ACTIVE, UPDATING -> "";
+                    // Deletion cancels a restore or import.
+                    case CREATING -> table.managed().fill().isPresent() ? "" : "created";
+                    case DELETING -> "deleted";
+                };
+        if (!doing.isEmpty()) {
+            throw DynamoDbException.of(
+                    DynamoDbErrorType.RESOURCE_IN_USE,
+                    "Attempt to change a resource which is still in use: Table is being "
+                            + doing
+                            + ": "
+                            + table.name());
+        }
     }
 }

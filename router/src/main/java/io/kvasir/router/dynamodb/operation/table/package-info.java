@@ -1,4 +1,4 @@
-/// Table management: tables and their indexes, capacity, tags, TTL and backup settings.
+/// Table management: tables and their indexes, capacity, replicas and TTL.
 @NullMarked
 package io.kvasir.router.dynamodb.operation.table;
 

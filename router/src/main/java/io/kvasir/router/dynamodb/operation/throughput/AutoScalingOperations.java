@@ -16,10 +16,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
-import io.kvasir.router.dynamodb.operation.SimpleOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -72,8 +72,8 @@ public final class AutoScalingOperations {
     public static List<Operation> all(Core core, TableArn arn) {
         AutoScalingOperations scaling = new AutoScalingOperations(core, arn.region());
         return List.of(
-                new SimpleOperation(UPDATE, scaling::update),
-                new SimpleOperation(DESCRIBE, scaling::describe));
+                Operation.blocking(UPDATE, AccessRule.ON_TABLE, scaling::update),
+                Operation.blocking(DESCRIBE, AccessRule.ON_TABLE, scaling::describe));
     }
 
     private byte[] describe(Structure request, Call call) {

@@ -16,10 +16,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
-import io.kvasir.router.dynamodb.operation.SimpleOperation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.routing.TableAdmin;
@@ -69,9 +69,12 @@ public final class InsightsOperations {
     public static List<Operation> all(Core core) {
         InsightsOperations insights = new InsightsOperations(core);
         return List.of(
-                new SimpleOperation(UPDATE, insights::update),
-                new SimpleOperation(DESCRIBE, insights::describe),
-                new SimpleOperation(LIST, insights::list));
+                Operation.blocking(UPDATE, AccessRule.ON_TABLE, insights::update),
+                Operation.blocking(DESCRIBE, AccessRule.ON_TABLE, insights::describe),
+                Operation.blocking(
+                        LIST,
+                        AccessRule.on(request -> AccessRule.listed(request, "TableName")),
+                        insights::list));
     }
 
     /// The setting of one table or GSI.

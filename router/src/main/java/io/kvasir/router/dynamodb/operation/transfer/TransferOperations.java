@@ -14,14 +14,18 @@ import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ImportRequest;
+import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.router.access.RequestGuard;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
-import io.kvasir.router.dynamodb.operation.SimpleOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
-import io.kvasir.router.dynamodb.operation.table.CreateTableOperation;
+import io.kvasir.router.dynamodb.operation.table.CreateTableHandler;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.routing.Caller;
 import java.util.List;
@@ -33,6 +37,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The operations that start, describe and list exports and imports.
 public final class TransferOperations {
@@ -95,39 +100,50 @@ public final class TransferOperations {
     }
 
     public List<Operation> all() {
+        AccessRule listing = AccessRule.on(request -> AccessRule.listed(request, "TableArn"));
         return List.of(
                 operation(
                         TransferShapes.EXPORT,
+                        (_, request, guard) -> authorizeExport(request, guard),
                         exports,
                         (request, by) ->
                                 reply(exports, transfers.startExport(exportRequest(request), by))),
                 operation(
                         TransferShapes.IMPORT,
+                        (_, request, guard) -> authorizeImport(request, guard),
                         imports,
                         (request, by) ->
                                 reply(imports, transfers.startImport(importRequest(request), by))),
                 operation(
                         TransferShapes.DESCRIBE_EXPORT,
+                        AccessRule.on(request -> child("export", request.text("ExportArn", ""))),
                         exports,
                         (request, _) -> describe(exports, request)),
                 operation(
                         TransferShapes.DESCRIBE_IMPORT,
+                        AccessRule.on(request -> child("import", request.text("ImportArn", ""))),
                         imports,
                         (request, _) -> describe(imports, request)),
                 operation(
                         TransferShapes.LIST_EXPORTS,
+                        listing,
                         exports,
                         (request, _) -> list(exports, request, "MaxResults", "ExportSummaries")),
                 operation(
                         TransferShapes.LIST_IMPORTS,
+                        listing,
                         imports,
                         (request, _) -> list(imports, request, "PageSize", "ImportSummaryList")));
     }
 
     private Operation operation(
-            Shape.Structure input, Kind kind, BiFunction<Structure, Caller, ObjectNode> handler) {
-        return new SimpleOperation(
+            Shape.Structure input,
+            AccessRule rule,
+            Kind kind,
+            BiFunction<Structure, Caller, ObjectNode> handler) {
+        return Operation.blocking(
                 input,
+                rule,
                 (request, call) ->
                         core.await(
                                 call,
@@ -141,6 +157,33 @@ public final class TransferOperations {
                                         throw error(kind, Errors.of(e));
                                     }
                                 }));
+    }
+
+    private static void authorizeExport(Structure request, RequestGuard guard) {
+        var source =
+                RestoreSource.newBuilder()
+                        .setTable(Core.name(request.text("TableArn", "")).value());
+        @Nullable Structure period = request.structure("IncrementalExportSpecification");
+        (period == null ? request.millis("ExportTime") : period.millis("ExportToTime"))
+                .ifPresent(source::setTimeMs);
+        guard.copies()
+                .requireExport(
+                        source.build(), request.text("S3Bucket", ""), request.text("S3Prefix", ""));
+    }
+
+    private static void authorizeImport(Structure request, RequestGuard guard) {
+        Structure source = Objects.requireNonNull(request.structure("S3BucketSource"));
+        Structure table = Objects.requireNonNull(request.structure("TableCreationParameters"));
+        guard.copies()
+                .requireImport(
+                        source.text("S3Bucket", ""),
+                        source.text("S3KeyPrefix", ""),
+                        AccessRule.table(table));
+    }
+
+    private static Resource child(String kind, String text) {
+        ChildArn arn = ChildArn.parse(kind, text);
+        return Resource.of(arn.table()).child(kind, arn.id());
     }
 
     private static RuntimeException error(Kind kind, RequestFailure failure) {
@@ -193,7 +236,7 @@ public final class TransferOperations {
         ImportRequest.Builder result =
                 ImportRequest.newBuilder()
                         .setClientToken(token(request))
-                        .setTable(CreateTableOperation.definition(table))
+                        .setTable(CreateTableHandler.definition(table))
                         .setBucket(source.text("S3Bucket", ""))
                         .setPrefix(source.text("S3KeyPrefix", ""))
                         .setFormat(format)

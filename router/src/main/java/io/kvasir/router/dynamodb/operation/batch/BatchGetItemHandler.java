@@ -10,10 +10,10 @@ import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -35,9 +35,9 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 
-/// The BatchGetItem operation.
-final class BatchGetItemOperation implements BlockingOperation {
-    private static final Shape.Structure INPUT =
+/// The handler of BatchGetItem.
+record BatchGetItemHandler(Core core) implements Operation.Handler<byte[]> {
+    static final Shape.Structure INPUT =
             Shape.structure("BatchGetItemInput")
                     .require(
                             "RequestItems",
@@ -54,24 +54,7 @@ final class BatchGetItemOperation implements BlockingOperation {
                                     -1))
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY);
 
-    private final Core core;
-
-    BatchGetItemOperation(Core core) {
-        this.core = core;
-    }
-
-    @Override
-    public String name() {
-        return "BatchGetItem";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public void checkConstraints(Structure request) {
+    static void checkConstraints(Structure request) {
         SequencedMap<String, Structure> tables = request.entries("RequestItems");
         if (request.has("RequestItems") && tables.isEmpty()) {
             throw DynamoDbException.validation(
@@ -105,7 +88,7 @@ final class BatchGetItemOperation implements BlockingOperation {
     }
 
     @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         SequencedMap<String, Structure> tables = request.entries("RequestItems");
         checkMixed(tables);
         SequencedMap<String, Expressions> expressions = new LinkedHashMap<>();

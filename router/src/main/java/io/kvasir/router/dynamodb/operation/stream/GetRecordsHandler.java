@@ -7,6 +7,7 @@ import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.routing.stream.Change;
@@ -15,51 +16,30 @@ import io.kvasir.routing.stream.ReadChanges;
 import io.kvasir.routing.stream.Shard;
 import java.time.InstantSource;
 
-/// The GetRecords operation.
-final class GetRecordsOperation implements StreamsOperation {
+/// The handler of GetRecords.
+record GetRecordsHandler(Core core, TableArn arns, ShardCache shards, InstantSource clock)
+        implements Operation.Handler<byte[]> {
     private static final int RECORDS_MAX = 1000;
     private static final int ITERATOR_CHARS_MAX = 2048;
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             Shape.structure("GetRecordsInput")
                     .require("ShardIterator", Shape.text().lengths(1, ITERATOR_CHARS_MAX))
-                    .with("Limit", LIMIT);
-
-    private final Core core;
-    private final TableArn arns;
-    private final ShardCache shards;
-    private final InstantSource clock;
-
-    GetRecordsOperation(Core core, TableArn arns, ShardCache shards, InstantSource clock) {
-        this.core = core;
-        this.arns = arns;
-        this.shards = shards;
-        this.clock = clock;
-    }
+                    .with("Limit", StreamRequests.LIMIT);
 
     @Override
-    public String name() {
-        return "GetRecords";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         int limit =
-                StreamsOperation.limit(
+                StreamRequests.limit(
                         request, RECORDS_MAX, "Limit should be less than or equal to ");
         ShardIterator iterator =
                 ShardIterator.parse(request.text("ShardIterator", ""), clock.instant());
         NamedStream stream =
                 NamedStream.find(core, arns, call, iterator.stream())
-                        .orElseThrow(() -> StreamsOperation.notFound("Stream does not exist"));
+                        .orElseThrow(() -> StreamRequests.notFound("Stream does not exist"));
         // The shard existed when the iterator was issued, so it has been trimmed since.
         Shard shard =
                 shards.find(core, call, stream, iterator.shard())
-                        .orElseThrow(StreamsOperation::trimmed);
+                        .orElseThrow(StreamRequests::trimmed);
         ChangePage page = read(call, stream, shard, iterator, limit);
         StreamRecords records =
                 new StreamRecords(
@@ -96,7 +76,7 @@ final class GetRecordsOperation implements StreamsOperation {
             return core.await(call, by -> core.streams().read(request, by));
         } catch (DynamoDbException e) {
             throw e.error().type() == DynamoDbErrorType.TRIMMED_DATA_ACCESS
-                    ? StreamsOperation.trimmed()
+                    ? StreamRequests.trimmed()
                     : e;
         }
     }

@@ -18,11 +18,11 @@ import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.error.ThrottleMapping;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity.Use;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -41,9 +41,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 
-/// The ExecuteTransaction operation: either snapshot reads, or atomic writes and checks.
-final class ExecuteTransactionOperation implements BlockingOperation {
-    private static final Shape.Structure INPUT =
+/// The handler of ExecuteTransaction: either snapshot reads, or atomic writes and checks.
+record ExecuteTransactionHandler(Core core) implements Operation.Handler<byte[]> {
+    static final Shape.Structure INPUT =
             Shape.structure("ExecuteTransactionInput")
                     .require(
                             "TransactStatements",
@@ -61,24 +61,8 @@ final class ExecuteTransactionOperation implements BlockingOperation {
                             Shape.text().lengths(1, Limits.CLIENT_REQUEST_TOKEN_BYTES_MAX))
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY);
 
-    private final Core core;
-
-    ExecuteTransactionOperation(Core core) {
-        this.core = core;
-    }
-
     @Override
-    public String name() {
-        return "ExecuteTransaction";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         List<Structure> given = request.structures("TransactStatements");
         List<Statement> statements = statements(given);
         long reads = statements.stream().filter(Statement.Select.class::isInstance).count();

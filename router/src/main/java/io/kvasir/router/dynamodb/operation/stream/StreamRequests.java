@@ -3,32 +3,21 @@ package io.kvasir.router.dynamodb.operation.stream;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.shape.Shape;
-import io.kvasir.router.dynamodb.validation.ConstraintCheck;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// An operation of the DynamoDB Streams API, which has its own `X-Amz-Target` prefix.
-interface StreamsOperation extends BlockingOperation {
-    String INVALID = "One or more parameter values were invalid: ";
+/// The shapes, checks and errors that the operations of the Streams API share.
+final class StreamRequests {
+    static final String INVALID = "One or more parameter values were invalid: ";
 
-    Shape.Text STREAM_ARN = Shape.text().lengths(37, 1024);
-    Shape.Text SHARD_ID = Shape.text().lengths(28, 65);
-    Pattern STREAM_ARN_FORM =
+    static final Shape.Text STREAM_ARN = Shape.text().lengths(37, 1024);
+    static final Shape.Text SHARD_ID = Shape.text().lengths(28, 65);
+    private static final Pattern STREAM_ARN_FORM =
             Pattern.compile("arn:[^:]+:[^:]+:[^:]*:[^:]+:table/[^/]+/stream/[^/]+");
-    Shape.Whole LIMIT = Shape.integer(1, Integer.MAX_VALUE);
+    static final Shape.Whole LIMIT = Shape.integer(1, Integer.MAX_VALUE);
 
-    @Override
-    default String service() {
-        return "DynamoDBStreams_20120810";
-    }
-
-    /// The Streams API omits the invalid values from its messages.
-    @Override
-    default void checkConstraints(Structure request) {
-        ConstraintCheck.checkWithoutValues(request);
-    }
+    private StreamRequests() {}
 
     /// Returns the request's `StreamArn`, which must have the form of a stream's ARN.
     static String streamArn(Structure request) {

@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/// The UpdateItem operation.
-final class UpdateItemOperation implements Operation {
+/// The handler of UpdateItem.
+record UpdateItemHandler(Core core) implements Operation.Handler<CompletableFuture<byte[]>> {
     private static final String WRONG_OPERAND =
             "An operand in the update expression has an incorrect data type";
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             Shape.structure("UpdateItemInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
                     .require("TableName", Shapes.TABLE)
@@ -41,27 +41,6 @@ final class UpdateItemOperation implements Operation {
                     .with("ExpressionAttributeValues", Shapes.ATTRIBUTES)
                     .with("ExpressionAttributeNames", Shapes.NAMES)
                     .with("ReturnValuesOnConditionCheckFailure", Shapes.ON_CONDITION_FAILURE);
-
-    private final Core core;
-
-    UpdateItemOperation(Core core) {
-        this.core = core;
-    }
-
-    @Override
-    public String name() {
-        return "UpdateItem";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public void checkConstraints(Structure request) {
-        ParameterCheck.constraintsOfWrite(request, "Key");
-    }
 
     @Override
     public CompletableFuture<byte[]> handle(Structure request, Call call) {

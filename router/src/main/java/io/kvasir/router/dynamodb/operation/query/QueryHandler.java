@@ -10,12 +10,11 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.ConstraintCheck;
 import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
@@ -25,9 +24,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The Query operation.
-final class QueryOperation implements BlockingOperation {
-    private static final Shape.Structure INPUT =
+/// The handler of Query.
+record QueryHandler(Core core) implements Operation.Handler<byte[]> {
+    static final Shape.Structure INPUT =
             Shape.structure("QueryInput")
                     .with("Select", Shapes.SELECT)
                     .with("IndexName", Shapes.INDEX)
@@ -47,30 +46,8 @@ final class QueryOperation implements BlockingOperation {
                     .with("ExpressionAttributeValues", Shapes.ATTRIBUTES)
                     .with("ExpressionAttributeNames", Shapes.NAMES);
 
-    private final Core core;
-
-    QueryOperation(Core core) {
-        this.core = core;
-    }
-
     @Override
-    public String name() {
-        return "Query";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public void checkConstraints(Structure request) {
-        ParameterCheck.operator(request, "");
-        ConstraintCheck.check(request);
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         ParameterCheck.expressionsOrLegacy(
                 request,
                 List.of("ProjectionExpression", "FilterExpression", "KeyConditionExpression"),

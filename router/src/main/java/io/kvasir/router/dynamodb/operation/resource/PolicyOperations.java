@@ -1,4 +1,4 @@
-package io.kvasir.router.dynamodb.operation.table;
+package io.kvasir.router.dynamodb.operation.resource;
 
 import io.kvasir.access.policy.Policy;
 import io.kvasir.model.error.ErrorCode;
@@ -10,14 +10,16 @@ import io.kvasir.model.table.ResourcePolicyChange;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.proto.Errors;
+import io.kvasir.router.access.Permission;
+import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
-import io.kvasir.router.dynamodb.operation.SimpleOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -27,7 +29,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// The operations that put, get and delete the resource policy of a table or stream.
-final class PolicyOperations {
+public record PolicyOperations(Core core, TableArn here) {
     private static final Shape REVISION =
             Shape.text().lengths(1, ResourcePolicy.REVISION_CHARS_MAX);
     private static final Shape.Structure PUT =
@@ -39,27 +41,27 @@ final class PolicyOperations {
     private static final Shape.Structure DELETE =
             input("DeleteResourcePolicyInput").with("ExpectedRevisionId", REVISION);
 
-    private final Core core;
-    private final TableArn here;
-
-    PolicyOperations(Core core, TableArn here) {
-        this.core = core;
-        this.here = here;
-    }
-
     private static Shape.Structure input(String name) {
         return Shape.structure(name).require("ResourceArn", Shapes.RESOURCE_ARN);
     }
 
-    List<Operation> all() {
+    public List<Operation> all() {
         return List.of(
-                new SimpleOperation(PUT, this::put),
-                new SimpleOperation(GET, this::get),
-                new SimpleOperation(DELETE, this::delete));
+                Operation.blocking(PUT, PolicyOperations::authorizePut, this::put),
+                Operation.blocking(GET, AccessRule.on(ResourceArn::resource), this::get),
+                Operation.blocking(DELETE, AccessRule.on(ResourceArn::resource), this::delete));
+    }
+
+    private static void authorizePut(String action, Structure request, RequestGuard guard) {
+        Permission permission = Permission.dynamoDb(action, ResourceArn.resource(request));
+        guard.require(permission);
+        if (!request.flag("ConfirmRemoveSelfResourceAccess")) {
+            guard.requireUnder(Policy.parseResource(request.text("Policy", "")), permission);
+        }
     }
 
     /// @throws DynamoDbException ValidationException if the document is invalid or unsupported
-    static ResourcePolicy newRevision(String document) {
+    public static ResourcePolicy newRevision(String document) {
         try {
             ResourcePolicy policy =
                     new ResourcePolicy(

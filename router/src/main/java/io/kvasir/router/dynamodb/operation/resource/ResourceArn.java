@@ -1,4 +1,4 @@
-package io.kvasir.router.dynamodb.operation.table;
+package io.kvasir.router.dynamodb.operation.resource;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.ChangeStream;
@@ -6,6 +6,7 @@ import io.kvasir.model.table.StreamTagChange;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
@@ -59,7 +60,14 @@ public final class ResourceArn {
         throw invalid(arn);
     }
 
-    public static Optional<String> streamLabel(String arn) {
+    /// Returns the table or stream that a request names.
+    static Resource resource(Structure request) {
+        String arn = request.text("ResourceArn", "");
+        Resource table = Resource.of(requireTable(arn));
+        return streamLabel(arn).map(table::stream).orElse(table);
+    }
+
+    private static Optional<String> streamLabel(String arn) {
         var parts = TABLE.matcher(arn);
         return parts.matches() ? Optional.ofNullable(parts.group(2)) : Optional.empty();
     }
@@ -71,7 +79,7 @@ public final class ResourceArn {
         return streamLabel(arn)
                 .map(label ->
                         table.streams().stream()
-                                .filter(stream -> TableArn.label(stream).equals(label))
+                                .filter(stream -> Resource.label(stream).equals(label))
                                 .findFirst()
                                 .orElseThrow(() ->
                                         DynamoDbException.of(

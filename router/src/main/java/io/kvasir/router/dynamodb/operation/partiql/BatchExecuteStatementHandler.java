@@ -13,10 +13,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -39,10 +39,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The BatchExecuteStatement operation: concurrent statements with independent outcomes.
-final class BatchExecuteStatementOperation implements BlockingOperation {
+/// The handler of BatchExecuteStatement: concurrent statements with independent outcomes.
+record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte[]> {
     private static final int STATEMENTS_MAX = 25;
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             Shape.structure("BatchExecuteStatementInput")
                     .require(
                             "Statements",
@@ -57,12 +57,6 @@ final class BatchExecuteStatementOperation implements BlockingOperation {
                                     1,
                                     STATEMENTS_MAX))
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY);
-
-    private final Core core;
-
-    BatchExecuteStatementOperation(Core core) {
-        this.core = core;
-    }
 
     /// @param table the table name; empty if the statement could not be parsed
     private record Outcome(
@@ -96,17 +90,7 @@ final class BatchExecuteStatementOperation implements BlockingOperation {
     }
 
     @Override
-    public String name() {
-        return "BatchExecuteStatement";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         List<Read> statements = request.structures("Statements").stream().map(Read::of).toList();
         requireOneKind(statements);
         List<Outcome> outcomes =

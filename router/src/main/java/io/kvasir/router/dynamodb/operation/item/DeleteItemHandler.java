@@ -1,6 +1,5 @@
 package io.kvasir.router.dynamodb.operation.item;
 
-import io.kvasir.model.item.Item;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
@@ -14,72 +13,47 @@ import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
-import io.kvasir.routing.request.EncodedItem;
-import io.kvasir.routing.request.PutItem;
+import io.kvasir.routing.request.DeleteItem;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/// The PutItem operation.
-final class PutItemOperation implements Operation {
-    private static final Shape.Structure INPUT =
-            Shape.structure("PutItemInput")
+/// The handler of DeleteItem.
+record DeleteItemHandler(Core core) implements Operation.Handler<CompletableFuture<byte[]>> {
+    static final Shape.Structure INPUT =
+            Shape.structure("DeleteItemInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
                     .require("TableName", Shapes.TABLE)
-                    .require("Item", Shapes.ATTRIBUTES)
-                    .with("ConditionalOperator", Shapes.CONDITIONAL_OPERATOR)
-                    .with("Expected", Shapes.EXPECTED)
                     .with("ReturnValues", Shapes.RETURN_VALUES)
                     .with("ReturnItemCollectionMetrics", Shapes.COLLECTION_METRICS)
+                    .with("ConditionalOperator", Shapes.CONDITIONAL_OPERATOR)
+                    .require("Key", Shapes.ATTRIBUTES)
+                    .with("Expected", Shapes.EXPECTED)
                     .with("ConditionExpression", Shape.text())
                     .with("ExpressionAttributeValues", Shapes.ATTRIBUTES)
                     .with("ExpressionAttributeNames", Shapes.NAMES)
                     .with("ReturnValuesOnConditionCheckFailure", Shapes.ON_CONDITION_FAILURE);
 
-    private final Core core;
-
-    PutItemOperation(Core core) {
-        this.core = core;
-    }
-
-    @Override
-    public String name() {
-        return "PutItem";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public void checkConstraints(Structure request) {
-        ParameterCheck.constraintsOfWrite(request, "Item");
-    }
-
     @Override
     public CompletableFuture<byte[]> handle(Structure request, Call call) {
         ParameterCheck.oldOrNoneIfDeep(request);
-        AttributeMap attributes = Objects.requireNonNull(request.attributes("Item"));
         ParameterCheck.expressionsOrLegacy(
                 request,
                 List.of("ConditionExpression"),
                 List.of("Expected", "ConditionalOperator"),
                 Wording.ENVELOPED);
         ParameterCheck.operands(request, "Expected", Wording.ENVELOPED);
-        ValueCheck.item(attributes, Wording.ENVELOPED);
-        Expressions checked = core.expressions().check(request, Wording.ENVELOPED);
-        ParameterCheck.oldOrNone(request);
+        AttributeMap key = Objects.requireNonNull(request.attributes("Key"));
+        ValueCheck.values(key, Wording.ENVELOPED);
         LegacyParameters.checkExpected(request);
-        Item item = attributes.item();
-        Requests.requireItemSize(item);
-        Expressions expressions = LegacyParameters.rewritten(request, checked);
-        PutItem put =
-                new PutItem(
-                        Core.name(request.text("TableName", "")),
-                        EncodedItem.of(item),
-                        Requests.write(request, expressions));
-        return core.callAsync(call, by -> core.items().put(put, by))
-                .thenApply(written -> Requests.reply(core, request, item, written));
+        Expressions expressions =
+                LegacyParameters.rewritten(
+                        request, core.expressions().check(request, Wording.ENVELOPED));
+        String table = request.text("TableName", "");
+        ParameterCheck.oldOrNone(request);
+        DeleteItem delete =
+                new DeleteItem(Core.name(table), key.item(), Requests.write(request, expressions));
+        return core.callAsync(call, by -> core.items().delete(delete, by))
+                .thenApply(written -> Requests.reply(core, request, delete.key(), written));
     }
 }

@@ -13,10 +13,10 @@ import io.kvasir.router.dynamodb.error.ThrottleMapping;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -33,9 +33,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/// The TransactGetItems operation.
-final class TransactGetItemsOperation implements BlockingOperation {
-    private static final Shape.Structure INPUT =
+/// The handler of TransactGetItems.
+record TransactGetItemsHandler(Core core) implements Operation.Handler<byte[]> {
+    static final Shape.Structure INPUT =
             Shape.structure("TransactGetItemsInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
                     .require(
@@ -56,24 +56,8 @@ final class TransactGetItemsOperation implements BlockingOperation {
                                     1,
                                     Limits.TRANSACTION_ACTIONS_MAX));
 
-    private final Core core;
-
-    TransactGetItemsOperation(Core core) {
-        this.core = core;
-    }
-
     @Override
-    public String name() {
-        return "TransactGetItems";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         List<GetItem> gets = new ArrayList<>();
         for (Structure item : request.structures("TransactItems")) {
             gets.add(get(Objects.requireNonNull(item.structure("Get"))));
@@ -125,7 +109,7 @@ final class TransactGetItemsOperation implements BlockingOperation {
         for (TransactGetReply.Found each : found.items()) {
             bytes += each.sizeBytes();
         }
-        TransactWriteItemsOperation.requireSize(bytes);
+        TransactWriteItemsHandler.requireSize(bytes);
     }
 
     private GetItem get(Structure get) {

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/// The GetItem operation.
-final class GetItemOperation implements Operation {
-    private static final Shape.Structure INPUT =
+/// The handler of GetItem.
+record GetItemHandler(Core core) implements Operation.Handler<CompletableFuture<byte[]>> {
+    static final Shape.Structure INPUT =
             Shape.structure("GetItemInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
                     .with("AttributesToGet", Shapes.ATTRIBUTES_TO_GET)
@@ -32,22 +32,6 @@ final class GetItemOperation implements Operation {
                     .with("ConsistentRead", Shape.flag())
                     .with("ProjectionExpression", Shape.text())
                     .with("ExpressionAttributeNames", Shapes.NAMES);
-
-    private final Core core;
-
-    GetItemOperation(Core core) {
-        this.core = core;
-    }
-
-    @Override
-    public String name() {
-        return "GetItem";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
 
     @Override
     public CompletableFuture<byte[]> handle(Structure request, Call call) {

@@ -7,10 +7,10 @@ import io.kvasir.model.table.Table;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -26,10 +26,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// The ExecuteStatement operation.
-final class ExecuteStatementOperation implements BlockingOperation {
+/// The handler of ExecuteStatement.
+record ExecuteStatementHandler(Core core) implements Operation.Handler<byte[]> {
     private static final int TOKEN_CHARS_MAX = 32_768;
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             Shape.structure("ExecuteStatementInput")
                     .require("Statement", Statements.TEXT)
                     .with("Parameters", Statements.PARAMETERS)
@@ -39,24 +39,8 @@ final class ExecuteStatementOperation implements BlockingOperation {
                     .with("Limit", Shape.integer(1, Integer.MAX_VALUE))
                     .with("ReturnValuesOnConditionCheckFailure", Shapes.ON_CONDITION_FAILURE);
 
-    private final Core core;
-
-    ExecuteStatementOperation(Core core) {
-        this.core = core;
-    }
-
     @Override
-    public String name() {
-        return "ExecuteStatement";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         Statement statement = Statements.parse(request);
         Statements.requireNoExists(statement);
         Table table = Statements.table(core, call, statement);

@@ -15,12 +15,12 @@ import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.json.ValueFault;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.CollectionMetrics;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity.Use;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -43,10 +43,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/// The TransactWriteItems operation.
-final class TransactWriteItemsOperation implements BlockingOperation {
+/// The handler of TransactWriteItems.
+record TransactWriteItemsHandler(Core core) implements Operation.Handler<byte[]> {
     private static final List<String> KINDS = List.of("ConditionCheck", "Put", "Delete", "Update");
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             Shape.structure("TransactWriteItemsInput")
                     .with(
                             "ClientRequestToken",
@@ -66,12 +66,6 @@ final class TransactWriteItemsOperation implements BlockingOperation {
                                     1,
                                     Limits.TRANSACTION_ACTIONS_MAX));
 
-    private final Core core;
-
-    TransactWriteItemsOperation(Core core) {
-        this.core = core;
-    }
-
     private static Shape.Structure action(String name, String item, boolean conditional) {
         Shape.Structure shape =
                 Shape.structure(name)
@@ -90,22 +84,12 @@ final class TransactWriteItemsOperation implements BlockingOperation {
     }
 
     @Override
-    public String name() {
-        return "TransactWriteItems";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         List<Action> actions = new ArrayList<>();
         for (Structure item : request.structures("TransactItems")) {
             actions.add(action(item, CollectionMetrics.areWanted(request)));
         }
-        requireSize(actions.stream().mapToLong(TransactWriteItemsOperation::bytes).sum());
+        requireSize(actions.stream().mapToLong(TransactWriteItemsHandler::bytes).sum());
         checkKeys(call, actions);
         TransactWrite write = new TransactWrite(actions, request.text("ClientRequestToken", ""));
         return switch (core.await(call, by -> core.items().transactWrite(write, by))) {

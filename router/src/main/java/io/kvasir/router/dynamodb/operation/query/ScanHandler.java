@@ -6,9 +6,9 @@ import io.kvasir.model.table.Table;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.router.dynamodb.validation.Expressions;
@@ -19,9 +19,9 @@ import io.kvasir.routing.request.Scan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The Scan operation.
-final class ScanOperation implements BlockingOperation {
-    private static final Shape.Structure INPUT =
+/// The handler of Scan.
+record ScanHandler(Core core) implements Operation.Handler<byte[]> {
+    static final Shape.Structure INPUT =
             Shape.structure("ScanInput")
                     .with("Select", Shapes.SELECT)
                     .with("IndexName", Shapes.INDEX)
@@ -40,24 +40,8 @@ final class ScanOperation implements BlockingOperation {
                     .with("ExpressionAttributeValues", Shapes.ATTRIBUTES)
                     .with("ExpressionAttributeNames", Shapes.NAMES);
 
-    private final Core core;
-
-    ScanOperation(Core core) {
-        this.core = core;
-    }
-
     @Override
-    public String name() {
-        return "Scan";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         ParameterCheck.expressionsOrLegacy(
                 request,
                 List.of("ProjectionExpression", "FilterExpression"),

@@ -1,9 +1,11 @@
 package io.kvasir.router.dynamodb.operation.stream;
 
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.table.TableDescription;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -15,51 +17,33 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The DescribeStream operation.
-final class DescribeStreamOperation implements StreamsOperation {
+/// The handler of DescribeStream.
+record DescribeStreamHandler(Core core, TableArn arns) implements Operation.Handler<byte[]> {
     private static final int SHARDS_MAX = 100;
     private static final double MILLIS = 1000.0;
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             Shape.structure("DescribeStreamInput")
-                    .require("StreamArn", STREAM_ARN)
-                    .with("Limit", LIMIT)
-                    .with("ExclusiveStartShardId", SHARD_ID)
+                    .require("StreamArn", StreamRequests.STREAM_ARN)
+                    .with("Limit", StreamRequests.LIMIT)
+                    .with("ExclusiveStartShardId", StreamRequests.SHARD_ID)
                     .with(
                             "ShardFilter",
                             Shape.structure("ShardFilter")
                                     .with("Type", Shape.oneOf("CHILD_SHARDS"))
-                                    .with("ShardId", SHARD_ID));
-
-    private final Core core;
-    private final TableArn arns;
-
-    DescribeStreamOperation(Core core, TableArn arns) {
-        this.core = core;
-        this.arns = arns;
-    }
+                                    .with("ShardId", StreamRequests.SHARD_ID));
 
     @Override
-    public String name() {
-        return "DescribeStream";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         int limit =
-                StreamsOperation.limit(
+                StreamRequests.limit(
                         request,
                         SHARDS_MAX,
                         "Limit cannot be greater than the maximum allowed size: ");
-        String arn = StreamsOperation.streamArn(request);
+        String arn = StreamRequests.streamArn(request);
         NamedStream stream =
                 NamedStream.describe(core, arns, call, arn)
                         .orElseThrow(
-                                () -> StreamsOperation.notFound("Stream: " + arn + " not found"));
+                                () -> StreamRequests.notFound("Stream: " + arn + " not found"));
         List<Shard> shards = wanted(ShardCache.all(core, call, stream), request);
         return JsonReply.object(reply -> {
             reply.startObject("StreamDescription");
@@ -93,7 +77,7 @@ final class DescribeStreamOperation implements StreamsOperation {
 
     private static void describe(JsonReply reply, NamedStream named) throws IOException {
         reply.text("StreamArn", named.arn());
-        reply.text("StreamLabel", TableArn.label(named.stream()));
+        reply.text("StreamLabel", Resource.label(named.stream()));
         reply.text("StreamStatus", named.stream().state().name());
         reply.text("StreamViewType", named.stream().view().name());
         reply.fraction(

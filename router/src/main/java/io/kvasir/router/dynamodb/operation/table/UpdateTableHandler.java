@@ -10,27 +10,32 @@ import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
+import io.kvasir.router.access.Permission;
+import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Forwarding;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.Unsupported;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.ConstraintCheck;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The UpdateTable operation.
-final class UpdateTableOperation implements BlockingOperation {
+/// The handler of UpdateTable.
+record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, InstantSource clock)
+        implements Operation.Handler<byte[]> {
     private static final String INVALID = "One or more parameter values were invalid: ";
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             ReplicaUpdates.addedTo(
                     TableSettingMember.addedTo(
                             structure("UpdateTableInput")
@@ -59,36 +64,28 @@ final class UpdateTableOperation implements BlockingOperation {
     private static final List<String> UNSUPPORTED =
             List.of("GlobalTableSettingsReplicationMode", "VectorIndexUpdates");
 
-    private final Core core;
-    private final ReplicaUpdates replicas;
-    private final TableArn arn;
-    private final InstantSource clock;
+    static void authorize(String action, Structure request, RequestGuard guard) {
+        guard.require(Permission.dynamoDb(action, AccessRule.table(request)));
+        List<Structure> replicas = request.structures("ReplicaUpdates");
+        if (replicas.stream().anyMatch(update -> update.has("Create"))) {
+            guard.copies().requireNewReplica(AccessRule.table(request));
+        }
+        if (Stream.concat(
+                        replicas.stream(), request.structures("GlobalTableWitnessUpdates").stream())
+                .anyMatch(update -> update.has("Delete"))) {
+            guard.require(Permission.dynamoDb("DeleteTableReplica", AccessRule.table(request)));
+        }
+    }
 
-    UpdateTableOperation(Core core, ReplicaUpdates replicas, TableArn arn, InstantSource clock) {
-        this.core = core;
-        this.replicas = replicas;
-        this.arn = arn;
-        this.clock = clock;
+    /// Only deletion protection is a replica's own setting.
+    static Forwarding forwarding(Structure request) {
+        return request.has("DeletionProtectionEnabled") && !ReplicaUpdates.isAnyIn(request)
+                ? Forwarding.WRITE_ALWAYS_REGIONAL
+                : Forwarding.NONE;
     }
 
     @Override
-    public String name() {
-        return "UpdateTable";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public void checkConstraints(Structure request) {
-        TableNameCheck.requireLength(request);
-        ConstraintCheck.check(request);
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         Table changed =
                 ReplicaUpdates.isAnyIn(request)
                         ? replicas.apply(request, call)

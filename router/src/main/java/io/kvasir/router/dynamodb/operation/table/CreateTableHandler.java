@@ -18,24 +18,32 @@ import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.v1.CreateTableRequest;
+import io.kvasir.router.access.Permission;
+import io.kvasir.router.access.RequestGuard;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.Unsupported;
+import io.kvasir.router.dynamodb.operation.resource.PolicyOperations;
+import io.kvasir.router.dynamodb.operation.resource.TagOperations;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.router.dynamodb.validation.ConstraintCheck;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/// The CreateTable operation.
-public final class CreateTableOperation implements BlockingOperation {
-    private static final Shape.Structure INPUT =
+/// The handler of CreateTable.
+public record CreateTableHandler(Core core, TableArn arn, InstantSource clock)
+        implements Operation.Handler<byte[]> {
+    static final Shape.Structure INPUT =
             TableSettingMember.addedTo(
                     structure("CreateTableInput")
                             .require("AttributeDefinitions", Shapes.ATTRIBUTE_DEFINITIONS)
@@ -58,35 +66,26 @@ public final class CreateTableOperation implements BlockingOperation {
     private static final List<String> UNSUPPORTED =
             List.of("VectorIndexes", "GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
 
-    private final Core core;
-    private final TableArn arn;
-    private final InstantSource clock;
-
-    CreateTableOperation(Core core, TableArn arn, InstantSource clock) {
-        this.core = core;
-        this.arn = arn;
-        this.clock = clock;
-    }
-
-    @Override
-    public String name() {
-        return "CreateTable";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public void checkConstraints(Structure request) {
+    static void checkName(Structure request) {
         TableNameCheck.requirePresent(request);
         ConstraintCheck.checkAlone(request, "TableName");
-        ConstraintCheck.check(request);
+    }
+
+    static void authorize(String action, Structure request, RequestGuard guard) {
+        Resource table = AccessRule.table(request);
+        Map<String, String> tags = TagOperations.uncheckedTags(request);
+        guard.requireOnNewTable(Permission.dynamoDb(action, table).withRequestTags(tags));
+        if (!tags.isEmpty()) {
+            guard.requireOnNewTable(
+                    Permission.dynamoDb("TagResource", table).withRequestTags(tags));
+        }
+        if (request.has("ResourcePolicy")) {
+            guard.requireOnNewTable(Permission.dynamoDb("PutResourcePolicy", table));
+        }
     }
 
     @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         Throughputs.check(request);
         KeySchema schema = keySchema(request);
         List<Index> indexes = IndexDefinitions.of(request);
@@ -138,7 +137,7 @@ public final class CreateTableOperation implements BlockingOperation {
                             Optional.ofNullable(request.text("ResourcePolicy"))
                                     .map(PolicyOperations::newRevision))
                     .withThroughput(WarmThroughputs.ofNew(request, capacity))
-                    .withTags(TagResourceOperation.tags(request));
+                    .withTags(TagOperations.tags(request));
         } catch (InvalidArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()));
         }

@@ -3,12 +3,14 @@ package io.kvasir.router.dynamodb.operation.stream;
 import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -18,38 +20,20 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The ListStreams operation, which lists streams by table, newest first.
-final class ListStreamsOperation implements StreamsOperation {
+/// The handler of ListStreams, which lists streams by table, newest first.
+record ListStreamsHandler(Core core, TableArn arns) implements Operation.Handler<byte[]> {
     private static final int STREAMS_MAX = 100;
     private static final int TABLES_MAX = 100;
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             Shape.structure("ListStreamsInput")
                     .with("TableName", Shapes.NEW_TABLE)
-                    .with("Limit", LIMIT)
-                    .with("ExclusiveStartStreamArn", STREAM_ARN);
-
-    private final Core core;
-    private final TableArn arns;
-
-    ListStreamsOperation(Core core, TableArn arns) {
-        this.core = core;
-        this.arns = arns;
-    }
+                    .with("Limit", StreamRequests.LIMIT)
+                    .with("ExclusiveStartStreamArn", StreamRequests.STREAM_ARN);
 
     @Override
-    public String name() {
-        return "ListStreams";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         int limit =
-                StreamsOperation.limit(
+                StreamRequests.limit(
                         request,
                         STREAMS_MAX,
                         "Limit cannot be greater than the maximum allowed size: ");
@@ -61,7 +45,9 @@ final class ListStreamsOperation implements StreamsOperation {
         if (after != null
                 && (startTable.isEmpty() || (wanted.isPresent() && !startTable.equals(wanted)))) {
             throw DynamoDbException.validation(
-                    INVALID + "ExclusiveStartStreamArn provided is invalid: " + after);
+                    StreamRequests.INVALID
+                            + "ExclusiveStartStreamArn provided is invalid: "
+                            + after);
         }
         List<NamedStream> found = new ArrayList<>();
         if (wanted.isPresent() || startTable.isPresent()) {
@@ -78,7 +64,7 @@ final class ListStreamsOperation implements StreamsOperation {
                 reply.startObject();
                 reply.text("StreamArn", each.arn());
                 reply.text("TableName", each.table().name().value());
-                reply.text("StreamLabel", TableArn.label(each.stream()));
+                reply.text("StreamLabel", Resource.label(each.stream()));
                 reply.endObject();
             }
             reply.endList();

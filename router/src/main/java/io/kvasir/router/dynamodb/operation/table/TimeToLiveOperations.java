@@ -7,17 +7,20 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
+import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.ConstraintCheck;
+import java.util.List;
 import java.util.Objects;
 
-/// The UpdateTimeToLive operation, which enables or disables TTL on an attribute.
-final class UpdateTimeToLiveOperation implements BlockingOperation {
-    private static final Shape.Structure INPUT =
+/// The operations that describe, enable and disable a table's TTL.
+public record TimeToLiveOperations(Core core) {
+    private static final Shape.Structure DESCRIBE =
+            Shape.structure("DescribeTimeToLiveInput").require("TableName", Shapes.TABLE);
+    private static final Shape.Structure UPDATE =
             Shape.structure("UpdateTimeToLiveInput")
                     .require("TableName", Shapes.TABLE)
                     .require(
@@ -30,30 +33,27 @@ final class UpdateTimeToLiveOperation implements BlockingOperation {
                                                             1, Limits.KEY_ATTRIBUTE_NAME_BYTES_MAX))
                                     .require("Enabled", Shape.flag()));
 
-    private final Core core;
-
-    UpdateTimeToLiveOperation(Core core) {
-        this.core = core;
+    public List<Operation> all() {
+        return List.of(
+                Operation.blocking(DESCRIBE, AccessRule.ON_TABLE, this::describe)
+                        .checkingFirst(TableNameCheck::requireLength),
+                Operation.blocking(UPDATE, AccessRule.ON_TABLE, this::update)
+                        .checkingFirst(TableNameCheck::requireLength));
     }
 
-    @Override
-    public String name() {
-        return "UpdateTimeToLive";
+    private byte[] describe(Structure request, Call call) {
+        Table table = core.described(call, Core.name(request.text("TableName", "")));
+        return JsonReply.object(reply -> {
+            reply.startObject("TimeToLiveDescription");
+            reply.text("TimeToLiveStatus", table.expiry().name());
+            if (table.expiry().isOn()) {
+                reply.text("AttributeName", table.settings().timeToLiveAttribute().orElseThrow());
+            }
+            reply.endObject();
+        });
     }
 
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public void checkConstraints(Structure request) {
-        TableNameCheck.requireLength(request);
-        ConstraintCheck.check(request);
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    private byte[] update(Structure request, Call call) {
         TableName name = Core.name(request.text("TableName", ""));
         Structure wanted = Objects.requireNonNull(request.structure("TimeToLiveSpecification"));
         String attribute = wanted.text("AttributeName", "");

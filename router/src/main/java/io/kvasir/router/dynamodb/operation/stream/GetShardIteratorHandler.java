@@ -7,6 +7,7 @@ import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.routing.stream.Position;
@@ -18,13 +19,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
-/// The GetShardIterator operation.
-final class GetShardIteratorOperation implements StreamsOperation {
+/// The handler of GetShardIterator.
+record GetShardIteratorHandler(Core core, TableArn arns, ShardCache shards, InstantSource clock)
+        implements Operation.Handler<byte[]> {
     private static final double MILLIS = 1000.0;
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             Shape.structure("GetShardIteratorInput")
-                    .require("StreamArn", STREAM_ARN)
-                    .require("ShardId", SHARD_ID)
+                    .require("StreamArn", StreamRequests.STREAM_ARN)
+                    .require("ShardId", StreamRequests.SHARD_ID)
                     .require(
                             "ShardIteratorType",
                             Shape.oneOf(
@@ -36,40 +38,18 @@ final class GetShardIteratorOperation implements StreamsOperation {
                     .with("SequenceNumber", Shape.text().lengths(21, 40))
                     .with("Timestamp", new Shape.Fraction());
 
-    private final Core core;
-    private final TableArn arns;
-    private final ShardCache shards;
-    private final InstantSource clock;
-
-    GetShardIteratorOperation(Core core, TableArn arns, ShardCache shards, InstantSource clock) {
-        this.core = core;
-        this.arns = arns;
-        this.shards = shards;
-        this.clock = clock;
-    }
-
     @Override
-    public String name() {
-        return "GetShardIterator";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         String type = request.text("ShardIteratorType", "");
         checkFits(request, "SequenceNumber", type.endsWith("_SEQUENCE_NUMBER"));
         checkFits(request, "Timestamp", type.equals("AT_TIMESTAMP"));
-        String arn = StreamsOperation.streamArn(request);
+        String arn = StreamRequests.streamArn(request);
         NamedStream stream =
                 NamedStream.find(core, arns, call, arn)
-                        .orElseThrow(() -> StreamsOperation.notFound("Stream does not exist"));
+                        .orElseThrow(() -> StreamRequests.notFound("Stream does not exist"));
         Shard shard =
                 shards.find(core, call, stream, request.text("ShardId", ""))
-                        .orElseThrow(GetShardIteratorOperation::shardNotFound);
+                        .orElseThrow(GetShardIteratorHandler::shardNotFound);
         Position after =
                 switch (type) {
                     case "AT_SEQUENCE_NUMBER" -> before(number(request));
@@ -84,7 +64,7 @@ final class GetShardIteratorOperation implements StreamsOperation {
                 throw shardNotFound();
             }
             if (request.has("SequenceNumber")) {
-                throw StreamsOperation.trimmed();
+                throw StreamRequests.trimmed();
             }
             after = Position.BEGINNING;
         }
@@ -116,7 +96,7 @@ final class GetShardIteratorOperation implements StreamsOperation {
     }
 
     private static DynamoDbException shardNotFound() {
-        return StreamsOperation.notFound("Shard does not exist");
+        return StreamRequests.notFound("Shard does not exist");
     }
 
     /// Requires the parameter for the iterator types that use it, and rejects it for others.
@@ -152,6 +132,6 @@ final class GetShardIteratorOperation implements StreamsOperation {
     }
 
     private static DynamoDbException invalid(String message) {
-        return DynamoDbException.validation(INVALID + message);
+        return DynamoDbException.validation(StreamRequests.INVALID + message);
     }
 }

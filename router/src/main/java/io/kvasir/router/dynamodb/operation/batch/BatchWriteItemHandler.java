@@ -16,15 +16,14 @@ import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.operation.BlockingOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.CollectionMetrics;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.ConstraintCheck;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.BatchWrite;
@@ -41,10 +40,10 @@ import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The BatchWriteItem operation.
-final class BatchWriteItemOperation implements BlockingOperation {
+/// The handler of BatchWriteItem.
+record BatchWriteItemHandler(Core core) implements Operation.Handler<byte[]> {
     private static final String NO_MATCH = "The provided key element does not match the schema";
-    private static final Shape.Structure INPUT =
+    static final Shape.Structure INPUT =
             Shape.structure("BatchWriteItemInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
                     .with("ReturnItemCollectionMetrics", Shapes.COLLECTION_METRICS)
@@ -70,37 +69,19 @@ final class BatchWriteItemOperation implements BlockingOperation {
                                     1,
                                     Limits.BATCH_WRITE_OPERATIONS_MAX));
 
-    private final Core core;
-
-    BatchWriteItemOperation(Core core) {
-        this.core = core;
-    }
-
-    @Override
-    public String name() {
-        return "BatchWriteItem";
-    }
-
-    @Override
-    public Shape.Structure input() {
-        return INPUT;
-    }
-
-    @Override
-    public void checkConstraints(Structure request) {
+    static void requireTables(Structure request) {
         if (request.has("RequestItems") && request.entries("RequestItems").isEmpty()) {
             throw DynamoDbException.validation(
                     "The requestItems parameter is required for BatchWriteItem");
         }
-        ConstraintCheck.check(request);
     }
 
     @Override
-    public byte[] execute(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         SequencedMap<String, List<Structure>> tables = request.entries("RequestItems");
         int writes = 0;
         for (List<Structure> requests : tables.values()) {
-            requests.forEach(BatchWriteItemOperation::check);
+            requests.forEach(BatchWriteItemHandler::check);
             writes += requests.size();
         }
         if (writes > Limits.BATCH_WRITE_OPERATIONS_MAX) {
