@@ -16,6 +16,7 @@
   <modules>
     <module>common/model</module>
     <module>proto</module>
+    <module>common/certificates</module>
     <module>common/runtime</module>
     <module>common/access</module>
     <module>common/ratis-internals</module>
@@ -37,7 +38,6 @@
     <module>tools/migrate</module>
     <module>tools/junit</module>
     <module>tools/kafka-connect</module>
-    <module>tools/certificates</module>
     <module>examples</module>
     <module>tools/sdk-tests</module>
     <module>deploy</module>
