@@ -7,10 +7,12 @@
     <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>kvasir-chaos-tests</artifactId>
-  <description>kvasir verify: workload, faults and checkers against real clusters.</description>
+  <description>kvasir verify and kvasir demo: workload, faults and checkers against real clusters.</description>
 
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cli</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-launcher</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-engines</artifactId></dependency>
     <!-- Shipped: who runs a cluster can check it. -->
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-testkit</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-certificates</artifactId></dependency>

@@ -19,7 +19,10 @@
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-control-plane</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-router</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-embedded</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-launcher</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-client</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-engines</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-formats</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

@@ -34,7 +34,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- finish-assembly moves the servers' jars on to `lib`; those of bench, migrate, verify, certificates and the sql shell stay. -->
+            <!-- finish-assembly moves the servers' jars on to `lib`; those of bench, demo, migrate, verify, certificates and the sql shell stay. -->
             <id>assemble-libraries</id>
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>

@@ -21,7 +21,6 @@ import io.kvasir.cli.table.IndexCommand;
 import io.kvasir.cli.table.TableCommand;
 import io.kvasir.cli.terminal.OutputFailedException;
 import io.kvasir.cli.terminal.Screen;
-import io.kvasir.cli.tour.TourCommand;
 import io.kvasir.cli.transfer.ExportCommand;
 import io.kvasir.cli.transfer.ImportCommand;
 import io.kvasir.cli.user.UserCommand;
@@ -56,7 +55,7 @@ import picocli.CommandLine.HelpCommand;
 public final class Kvasir {
     static final String NAME = "kvasir";
 
-    /// By name or alias, in the order shown by the help.
+    /// The built-in commands by name, in the order shown by the help.
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     static {
@@ -82,8 +81,6 @@ public final class Kvasir {
         COMMANDS.put("operations", OperationsCommand.class);
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("export", ExportCommand.class);
-        COMMANDS.put("demo", TourCommand.class);
-        COMMANDS.put("tour", TourCommand.class);
         COMMANDS.put("rehearse", RehearseCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("help", HelpCommand.class);
@@ -98,8 +95,13 @@ public final class Kvasir {
     /// The command with all its subcommands, ready to parse arguments.
     public static CommandLine commandLine(Screen screen) {
         CommandLine command = new CommandLine(new Kvasir(), new CommandFactory(screen));
-        COMMANDS.values().stream().distinct().forEach(command::addSubcommand);
-        Subcommand.addAll(command);
+        List<Subcommand> provided = Subcommand.all();
+        COMMANDS.forEach((name, builtIn) -> {
+            command.addSubcommand(builtIn);
+            provided.stream()
+                    .filter(each -> each.after().equals(name))
+                    .forEach(each -> command.addSubcommand(each.command()));
+        });
         return prepared(command, screen);
     }
 

@@ -1,8 +1,5 @@
 package io.kvasir.cli;
 
-import io.kvasir.cli.dev.RunningCluster;
-import io.kvasir.cli.local.Build;
-import io.kvasir.cli.local.FolderContent;
 import io.kvasir.cli.server.LibraryLogs;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.DeleteItem;
@@ -12,12 +9,15 @@ import io.kvasir.client.PutItem;
 import io.kvasir.client.Query;
 import io.kvasir.client.Scan;
 import io.kvasir.client.UpdateItem;
+import io.kvasir.launcher.Build;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.item.AttributeValue.NumberValue;
 import io.kvasir.model.item.AttributeValue.StringValue;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.runtime.file.FolderContent;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -57,12 +57,7 @@ class CommandPathTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "demo import --records 5, runImport",
-        "tour import --records 5, runImport",
-        "table ttl Music Until, expire",
-        "table expire Music Until, expire"
-    })
+    @CsvSource({"table ttl Music Until, expire", "table expire Music Until, expire"})
     void standardAndReleasedNamesRunTheSameCommand(String line, String method) {
         List<String> words = List.of(line.split(" ", -1));
 

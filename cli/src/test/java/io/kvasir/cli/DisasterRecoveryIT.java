@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.KvasirProcess.Ran;
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Scan;
 import io.kvasir.client.TableIndex;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;

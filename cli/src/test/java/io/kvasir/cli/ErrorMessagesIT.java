@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.KvasirProcess.Ran;
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;

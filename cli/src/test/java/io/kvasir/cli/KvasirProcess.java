@@ -2,8 +2,8 @@ package io.kvasir.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.cli.local.Build;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.launcher.Build;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.kvasir.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.ServerProcess.Role;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.KvasirProcess.Ran;
-import io.kvasir.cli.local.LocalCluster;
+import io.kvasir.launcher.LocalCluster;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.testkit.ClusterLock;
 import java.nio.file.Path;

@@ -69,19 +69,25 @@ class ArchitectureTest {
         REPLICATION(MODEL),
         ROUTING(PROTO, MODEL),
         ARCHIVE(PROTO, MODEL),
+        FORMATS(ARCHIVE, MODEL),
         JOBS(ARCHIVE, ROUTING, PROTO, MODEL),
         TESTKIT(REPLICATION, PROTO, MODEL),
         NODE(REPLICATION, ROUTING, RUNTIME, PROTO, MODEL),
         CONTROL(ACCESS, REPLICATION, RUNTIME, PROTO, MODEL),
         ROUTER(JOBS, ARCHIVE, ACCESS, ROUTING, RUNTIME, PROTO, MODEL),
         CLIENT(ROUTING, PROTO, MODEL),
+        ENGINES(CLIENT, FORMATS, ARCHIVE, REPLICATION, ROUTING, MODEL),
         EMBEDDED(ARCHIVE, NODE, CONTROL, ROUTER, RUNTIME, REPLICATION, MODEL),
+        LAUNCHER(EMBEDDED, ARCHIVE, NODE, CONTROL, ROUTER, RUNTIME, PROTO, MODEL),
         JUNIT(EMBEDDED, CLIENT, MODEL),
         CLI(
                 JOBS,
                 ARCHIVE,
                 CERTIFICATES,
                 EMBEDDED,
+                LAUNCHER,
+                ENGINES,
+                FORMATS,
                 NODE,
                 CONTROL,
                 ROUTER,
@@ -97,6 +103,9 @@ class ArchitectureTest {
                 ARCHIVE,
                 CERTIFICATES,
                 CLI,
+                LAUNCHER,
+                ENGINES,
+                FORMATS,
                 NODE,
                 CONTROL,
                 TESTKIT,
@@ -107,7 +116,7 @@ class ArchitectureTest {
                 PROTO,
                 MODEL),
         MIGRATE(ARCHIVE, CLI, CLIENT, REPLICATION, ROUTING, MODEL),
-        BENCH(ARCHIVE, CERTIFICATES, CLI, CLIENT, RUNTIME, PROTO, MODEL);
+        BENCH(ARCHIVE, CERTIFICATES, CLI, LAUNCHER, CLIENT, RUNTIME, PROTO, MODEL);
 
         @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
         private final List<Module> uses;

@@ -117,7 +117,16 @@ class StartupCacheIT {
         for (String command : List.of("node", "router", "control-plane", "dev", "local", "item")) {
             assertThat(run(command)).contains(" -cp " + library + " ");
         }
-        for (String command : List.of("bench", "verify", "--help", "help", "completion", "benhc")) {
+        for (String command :
+                List.of(
+                        "bench",
+                        "verify",
+                        "demo",
+                        "tour",
+                        "--help",
+                        "help",
+                        "completion",
+                        "benhc")) {
             assertThat(run(command))
                     .contains(" -cp " + library + ":" + editor + ":" + tool + " ")
                     .contains("-Dkvasir.libraries=" + library.getParent());

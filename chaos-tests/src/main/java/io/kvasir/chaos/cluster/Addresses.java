@@ -1,7 +1,7 @@
 package io.kvasir.chaos.cluster;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

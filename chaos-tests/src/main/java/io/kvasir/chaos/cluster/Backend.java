@@ -1,6 +1,6 @@
 package io.kvasir.chaos.cluster;
 
-import io.kvasir.cli.local.LocalCluster;
+import io.kvasir.launcher.LocalCluster;
 import java.util.Optional;
 
 /// The environment in which the servers of an [OwnCluster] run. It determines which faults can be

@@ -1,6 +1,6 @@
 package io.kvasir.chaos.cluster;
 
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

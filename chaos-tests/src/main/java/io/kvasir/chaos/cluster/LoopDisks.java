@@ -1,7 +1,7 @@
 package io.kvasir.chaos.cluster;
 
-import io.kvasir.cli.local.FolderContent;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.runtime.file.FolderContent;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;

@@ -1,7 +1,7 @@
 package io.kvasir.chaos.cluster;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

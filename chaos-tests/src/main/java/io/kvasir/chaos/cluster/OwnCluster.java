@@ -1,11 +1,11 @@
 package io.kvasir.chaos.cluster;
 
-import io.kvasir.cli.local.Build;
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.local.ServerProcess.Role;
-import io.kvasir.cli.local.Starter;
+import io.kvasir.launcher.Build;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.ServerProcess.Role;
+import io.kvasir.launcher.Starter;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.kvasir.chaos.cluster;
 
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.local.TcpProxy;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.TcpProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

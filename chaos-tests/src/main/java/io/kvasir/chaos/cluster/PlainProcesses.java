@@ -1,6 +1,6 @@
 package io.kvasir.chaos.cluster;
 
-import io.kvasir.cli.local.LocalCluster;
+import io.kvasir.launcher.LocalCluster;
 import java.util.Optional;
 
 /// A backend of plain processes on loopback. It has no prerequisites and supports no network

@@ -1,6 +1,6 @@
 package io.kvasir.chaos.cluster;
 
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

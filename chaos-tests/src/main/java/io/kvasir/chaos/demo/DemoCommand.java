@@ -1,8 +1,8 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 import io.kvasir.archive.json.JsonItems;
-import io.kvasir.cli.local.FolderContent;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.runtime.file.FolderContent;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -17,13 +17,13 @@ import picocli.CommandLine.Option;
         description = "Run a self-checking demo on a temporary cluster.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
-public final class TourCommand {
+public final class DemoCommand {
     private static final double MILLIS_PER_SECOND = 1000;
     private static final double BYTES_PER_GIGABYTE = 1e9;
 
     private final Screen screen;
 
-    public TourCommand(Screen screen) {
+    public DemoCommand(Screen screen) {
         this.screen = screen;
     }
 
@@ -52,7 +52,7 @@ public final class TourCommand {
                     @Nullable Path folder,
             @Option(names = "--keep", description = "Keep data and logs.") boolean keep)
             throws Exception {
-        return run(folder, keep, work -> ImportTour.run(screen, work, records), this::print, json);
+        return run(folder, keep, work -> ImportDemo.run(screen, work, records), this::print, json);
     }
 
     @Command(
@@ -83,26 +83,26 @@ public final class TourCommand {
         return run(
                 folder,
                 keep,
-                work -> ElasticTour.run(screen, work, bytes),
+                work -> ElasticDemo.run(screen, work, bytes),
                 this::printFigures,
                 json);
     }
 
-    private interface Tour {
-        TourReport run(Path folder) throws Exception;
+    private interface Demo {
+        DemoReport run(Path folder) throws Exception;
     }
 
     private int run(
             @Nullable Path folder,
             boolean keep,
-            Tour tour,
-            BiConsumer<TourReport, Boolean> print,
+            Demo demo,
+            BiConsumer<DemoReport, Boolean> print,
             boolean json)
             throws Exception {
         Path work = FolderContent.newFolder(folder, "kvasir-tour");
         boolean passed = false;
         try {
-            TourReport report = tour.run(work);
+            DemoReport report = demo.run(work);
             passed = report.isPassed();
             print.accept(report, json);
         } finally {
@@ -116,7 +116,7 @@ public final class TourCommand {
         return passed ? 0 : 1;
     }
 
-    private void printFigures(TourReport report, boolean json) {
+    private void printFigures(DemoReport report, boolean json) {
         if (json) {
             screen.out().println(JsonItems.written(report::write));
             return;
@@ -125,7 +125,7 @@ public final class TourCommand {
         report.figures().forEach((name, value) -> screen.out().println("  " + name + ": " + value));
     }
 
-    private void print(TourReport report, boolean json) {
+    private void print(DemoReport report, boolean json) {
         if (json) {
             screen.out().println(JsonItems.written(report::write));
             return;

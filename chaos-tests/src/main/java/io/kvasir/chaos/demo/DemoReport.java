@@ -1,4 +1,4 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.cli.terminal.Screen;
@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /// The results of a demo, printed step by step as it runs.
-final class TourReport {
+final class DemoReport {
     /// @param differences empty if the step passed
     record Step(String what, Duration time, List<String> differences) {}
 
@@ -21,7 +21,7 @@ final class TourReport {
     private final List<Step> steps = new ArrayList<>();
     private final Map<String, Object> figures = new LinkedHashMap<>();
 
-    TourReport(Screen screen) {
+    DemoReport(Screen screen) {
         this.screen = screen;
     }
 

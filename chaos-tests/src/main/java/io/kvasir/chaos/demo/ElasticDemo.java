@@ -1,13 +1,13 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.control.placement.balance.Holdings;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.partition.PartitionMap;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /// The elasticity demo. Partitions split under load, nodes join, one is lost permanently and one is
 /// drained, all under a self-checking counter workload.
-final class ElasticTour {
+final class ElasticDemo {
     private static final String COUNTERS = "Counters";
     private static final int NODES_AT_FIRST = 3;
     private static final int NODES_LATER = 6;
@@ -42,13 +42,13 @@ final class ElasticTour {
     /// The highest allowed ratio of the fullest node to the mean.
     private static final double SPREAD_MAX = 1.15;
 
-    private final TourReport report;
+    private final DemoReport report;
     private final LocalCluster cluster;
     private final KvasirClient client;
     private final ClusterView view;
     private final long bytes;
 
-    private ElasticTour(TourReport report, LocalCluster cluster, KvasirClient client, long bytes) {
+    private ElasticDemo(DemoReport report, LocalCluster cluster, KvasirClient client, long bytes) {
         this.report = report;
         this.cluster = cluster;
         this.client = client;
@@ -59,8 +59,8 @@ final class ElasticTour {
     /// Runs the demo in its own directory, and stops all its servers before returning.
     ///
     /// @param bytes the volume of items to load
-    static TourReport run(Screen screen, Path folder, long bytes) throws Exception {
-        TourReport report = new TourReport(screen);
+    static DemoReport run(Screen screen, Path folder, long bytes) throws Exception {
+        DemoReport report = new DemoReport(screen);
         screen.err().println(Figures.bytes(bytes) + " of items; the cluster is in " + folder);
         LocalCluster cluster =
                 LocalCluster.create(
@@ -80,7 +80,7 @@ final class ElasticTour {
                         .endpoints(cluster.endpoints())
                         .timeout(REQUEST_TIMEOUT)
                         .build()) {
-            new ElasticTour(report, cluster, client, bytes).run();
+            new ElasticDemo(report, cluster, client, bytes).run();
         } finally {
             cluster.killAll();
             Runtime.getRuntime().removeShutdownHook(onExit);
@@ -163,7 +163,7 @@ final class ElasticTour {
                                 && now.getNodesList().stream()
                                         .allMatch(node -> node.getReplicas() > 0)
                                 && isAtRest(now)
-                                && spread(now, ElasticTour::weight) <= SPREAD_MAX
+                                && spread(now, ElasticDemo::weight) <= SPREAD_MAX
                                 && areLeadersEven(now));
         DescribeClusterResponse now = client.describeCluster();
         double disk = spread(now, NodeStatus::getStoredBytes);
@@ -233,7 +233,7 @@ final class ElasticTour {
 
     /// Whether no operation is running, and every partition has a leader and all its replicas.
     private boolean isAtRest(DescribeClusterResponse cluster) {
-        return cluster.getPartitionsList().stream().allMatch(ElasticTour::isWhole)
+        return cluster.getPartitionsList().stream().allMatch(ElasticDemo::isWhole)
                 && client.admin().operations().stream().allMatch(each -> each.getEnded());
     }
 

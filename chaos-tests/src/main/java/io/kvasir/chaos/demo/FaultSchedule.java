@@ -1,8 +1,8 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.ServerProcess.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

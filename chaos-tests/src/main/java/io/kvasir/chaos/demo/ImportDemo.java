@@ -1,24 +1,25 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
-import io.kvasir.cli.local.FolderContent;
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.cli.terminal.Progress;
 import io.kvasir.cli.terminal.Screen;
-import io.kvasir.cli.transfer.ImportReport;
-import io.kvasir.cli.transfer.ImportRun;
-import io.kvasir.cli.transfer.ImportSettings;
-import io.kvasir.cli.transfer.source.ImportSource;
 import io.kvasir.client.Consistency;
 import io.kvasir.client.DeleteItem;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
+import io.kvasir.engines.transfer.ImportReport;
+import io.kvasir.engines.transfer.ImportRun;
+import io.kvasir.engines.transfer.ImportSettings;
+import io.kvasir.formats.source.ImportSource;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.runtime.file.FolderContent;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -29,7 +30,7 @@ import java.util.Optional;
 
 /// The import demo. Imports a package index while nodes are killed, then verifies the table against
 /// the input, and again after further faults.
-final class ImportTour {
+final class ImportDemo {
     private static final String TABLE = "Packages";
     private static final int NODES = 3;
     private static final int REPLICATION = 3;
@@ -42,16 +43,16 @@ final class ImportTour {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final Screen screen;
-    private final TourReport report;
+    private final DemoReport report;
     private final LocalCluster cluster;
     private final PackageIndex index;
     private final KvasirClient client;
     private final ClusterView view;
     private final TableCheck check;
 
-    private ImportTour(
+    private ImportDemo(
             Screen screen,
-            TourReport report,
+            DemoReport report,
             LocalCluster cluster,
             PackageIndex index,
             ExpectedTable expected,
@@ -66,8 +67,8 @@ final class ImportTour {
     }
 
     /// Runs the demo in its own directory, and stops all its servers before returning.
-    static TourReport run(Screen screen, Path folder, long records) throws Exception {
-        TourReport report = new TourReport(screen);
+    static DemoReport run(Screen screen, Path folder, long records) throws Exception {
+        DemoReport report = new DemoReport(screen);
         PackageIndex index = PackageIndex.prepare(screen, folder, records);
         ExpectedTable expected = ExpectedTable.read(index.file());
         screen.err()
@@ -92,7 +93,7 @@ final class ImportTour {
                         .endpoints(cluster.endpoints())
                         .timeout(REQUEST_TIMEOUT)
                         .build()) {
-            new ImportTour(screen, report, cluster, index, expected, client).run();
+            new ImportDemo(screen, report, cluster, index, expected, client).run();
             report.step("all servers shut down gracefully", cluster::stopAll);
         } finally {
             cluster.killAll();
@@ -148,7 +149,7 @@ final class ImportTour {
         ImportReport imported = run.run();
         faults.awaitRestart();
         report.figure("importMs", imported.elapsed().toMillis());
-        report.figure("itemsPerSecond", run.progress().perSecond());
+        report.figure("itemsPerSecond", new Progress(run.items(), 0, 0, run.elapsed()).perSecond());
         report.figure("longestWriteGapMs", clock.longestNanos() / NANOS_PER_MILLI);
         report.figure("kills", faults.kills());
         List<String> differences = new ArrayList<>();

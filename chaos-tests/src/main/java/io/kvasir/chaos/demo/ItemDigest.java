@@ -1,4 +1,4 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;

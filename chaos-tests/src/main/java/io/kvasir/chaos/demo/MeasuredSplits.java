@@ -1,4 +1,4 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 import io.kvasir.client.KvasirClient;
 import io.kvasir.proto.v1.DescribeClusterResponse;
@@ -45,7 +45,7 @@ final class MeasuredSplits {
         this.timeout = timeout;
     }
 
-    void run(TourReport report) throws InterruptedException {
+    void run(DemoReport report) throws InterruptedException {
         report.figure("slowestMsUndisturbed", undisturbed());
         for (int i = 0; i < SPLITS; i++) {
             measureSplit();

@@ -1,4 +1,4 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 import io.kvasir.client.Consistency;
 import io.kvasir.client.KvasirClient;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 /// A tracker of the longest gap between acknowledged writes while writes are in flight.
 final class WriteClock {

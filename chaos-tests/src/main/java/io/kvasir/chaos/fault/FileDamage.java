@@ -1,7 +1,7 @@
 package io.kvasir.chaos.fault;
 
-import io.kvasir.cli.local.FolderContent;
 import io.kvasir.model.Bytes;
+import io.kvasir.runtime.file.FolderContent;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import io.kvasir.chaos.cluster.ArchiveDirectory;
 import io.kvasir.chaos.cluster.CpuQuota;
 import io.kvasir.chaos.cluster.FakeClock;
 import io.kvasir.chaos.cluster.LoopDisks;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

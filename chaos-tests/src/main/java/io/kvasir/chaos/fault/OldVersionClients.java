@@ -1,6 +1,6 @@
 package io.kvasir.chaos.fault;
 
-import io.kvasir.cli.local.Build;
+import io.kvasir.launcher.Build;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.kvasir.chaos.fault;
 import io.grpc.MethodDescriptor;
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.OwnCluster;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ChangeNodeRequest;
 import io.kvasir.proto.v1.ChangeNodeRequest.Change;

@@ -3,7 +3,7 @@ package io.kvasir.chaos.fault;
 import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.chaos.cluster.Shell;
 import io.kvasir.chaos.cluster.Supervision;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.kvasir.chaos.fault;
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.chaos.cluster.ReplicaHealth;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.proto.v1.PartitionStatus;
 import java.util.ArrayList;
 import java.util.List;

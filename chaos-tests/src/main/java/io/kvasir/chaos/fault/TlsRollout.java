@@ -8,7 +8,7 @@ import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.InstalledCertificates;
 import io.kvasir.chaos.tls.Port;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;

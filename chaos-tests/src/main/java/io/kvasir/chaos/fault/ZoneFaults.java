@@ -2,7 +2,7 @@ package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.Network;
 import io.kvasir.chaos.cluster.OwnCluster;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.kvasir.chaos.run;
 import io.kvasir.chaos.cluster.LoopDisks;
 import io.kvasir.chaos.cluster.Namespaces;
 import io.kvasir.chaos.judge.Judgement;
-import io.kvasir.cli.local.Build;
+import io.kvasir.launcher.Build;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import java.io.File;

@@ -17,7 +17,7 @@ import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.chaos.workload.RegionWorkload;
 import io.kvasir.chaos.workload.WorkloadPlan;
-import io.kvasir.cli.local.LocalLayout;
+import io.kvasir.launcher.LocalLayout;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;

@@ -1,11 +1,11 @@
 package io.kvasir.chaos.workload;
 
-import io.kvasir.cli.index.IndexView;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.Scan;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
+import io.kvasir.engines.index.IndexView;
 import io.kvasir.model.item.Item;
 import java.time.Duration;
 import java.util.ArrayList;

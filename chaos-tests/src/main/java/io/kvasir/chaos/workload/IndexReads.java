@@ -1,11 +1,11 @@
 package io.kvasir.chaos.workload;
 
 import io.kvasir.chaos.tls.Switchable;
-import io.kvasir.cli.index.IndexView;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Query;
 import io.kvasir.client.Session;
 import io.kvasir.client.TableIndex;
+import io.kvasir.engines.index.IndexView;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;

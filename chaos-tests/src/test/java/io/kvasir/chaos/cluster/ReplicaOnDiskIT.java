@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;

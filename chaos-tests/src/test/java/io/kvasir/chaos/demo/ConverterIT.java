@@ -1,4 +1,4 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

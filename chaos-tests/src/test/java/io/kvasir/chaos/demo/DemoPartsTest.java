@@ -1,4 +1,4 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class TourPartsTest {
+class DemoPartsTest {
     @TempDir Path folder;
 
     @Test

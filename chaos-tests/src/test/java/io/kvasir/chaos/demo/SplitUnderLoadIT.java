@@ -1,14 +1,14 @@
-package io.kvasir.cli.tour;
+package io.kvasir.chaos.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.server.Server;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.Server;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;

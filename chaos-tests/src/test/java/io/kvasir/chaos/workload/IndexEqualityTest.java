@@ -2,7 +2,7 @@ package io.kvasir.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.cli.index.IndexView;
+import io.kvasir.engines.index.IndexView;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.chaos.tls.Connections;
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.partition.PartitionId;

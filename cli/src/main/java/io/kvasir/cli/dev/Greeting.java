@@ -1,7 +1,7 @@
 package io.kvasir.cli.dev;
 
-import io.kvasir.cli.local.LocalRegions;
 import io.kvasir.embedded.EphemeralCluster.Ports;
+import io.kvasir.launcher.LocalRegions;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.kvasir.cli.dev;
 
-import io.kvasir.cli.local.TcpProxy;
+import io.kvasir.launcher.TcpProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

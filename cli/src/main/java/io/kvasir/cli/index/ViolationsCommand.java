@@ -12,6 +12,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Scan;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
+import io.kvasir.engines.index.IndexView;
 import io.kvasir.model.item.Item;
 import java.io.IOException;
 import java.time.Duration;

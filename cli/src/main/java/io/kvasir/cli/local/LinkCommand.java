@@ -1,9 +1,10 @@
 package io.kvasir.cli.local;
 
-import io.kvasir.cli.local.RegionLinks.Link;
 import io.kvasir.cli.server.UntilStopped;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.launcher.RegionLinks;
+import io.kvasir.launcher.RegionLinks.Link;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.nio.file.Path;

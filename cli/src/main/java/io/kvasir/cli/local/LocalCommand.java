@@ -1,9 +1,15 @@
 package io.kvasir.cli.local;
 
-import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.LocalRegions;
+import io.kvasir.launcher.RegionLinks;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.file.FolderContent;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;

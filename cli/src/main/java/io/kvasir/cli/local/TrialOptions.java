@@ -1,8 +1,11 @@
 package io.kvasir.cli.local;
 
+import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.archive.store.Archives;
-import io.kvasir.cli.local.ServerProcess.Role;
-import io.kvasir.cli.option.ArchiveLocation;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalRegions;
+import io.kvasir.launcher.RegionLinks;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;

@@ -1,5 +1,4 @@
-/// `kvasir local`: a cluster of separate processes on loopback, for trials and tests. Writes their
-/// settings and starts, stops and kills them; talks to them only as a client does.
+/// `kvasir local` and `kvasir link`: the commands for a trial cluster of separate processes.
 @NullMarked
 package io.kvasir.cli.local;
 

@@ -3,7 +3,7 @@ package io.kvasir.cli.option;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
-import io.kvasir.model.Bytes;
+import io.kvasir.formats.csv.Cells;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
@@ -11,7 +11,6 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Stream;
@@ -135,14 +134,7 @@ public final class KeyText {
         return switch (type) {
             case S -> AttributeValue.of(text);
             case N -> AttributeValue.of(Decimal.parse(text.strip()));
-            case B -> {
-                try {
-                    yield AttributeValue.of(Bytes.ofOwned(Base64.getDecoder().decode(text)));
-                } catch (IllegalArgumentException e) {
-                    throw new InvalidArgumentException(
-                            "the value of " + name + " is not Base64: " + e.getMessage());
-                }
-            }
+            case B -> Cells.base64(name, text);
         };
     }
 }

@@ -2,6 +2,7 @@ package io.kvasir.cli.server;
 
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.control.app.ControlPlaneConfig;
+import io.kvasir.launcher.Server;
 import picocli.CommandLine.Command;
 
 /// The `control-plane` command, which runs one control plane.

@@ -2,6 +2,7 @@ package io.kvasir.cli.server;
 
 import io.kvasir.cli.cluster.NodeAdminCommand;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.launcher.Server;
 import io.kvasir.node.app.NodeConfig;
 import picocli.CommandLine.Command;
 

@@ -1,6 +1,7 @@
 package io.kvasir.cli.server;
 
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.launcher.Server;
 import io.kvasir.router.app.RouterConfig;
 import picocli.CommandLine.Command;
 

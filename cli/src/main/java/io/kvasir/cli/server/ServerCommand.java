@@ -2,6 +2,7 @@ package io.kvasir.cli.server;
 
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.launcher.Server;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.diagnostics.ProcessRecord;

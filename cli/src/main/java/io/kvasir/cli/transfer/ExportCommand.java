@@ -12,6 +12,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.Consistency;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Scan;
+import io.kvasir.engines.transfer.CsvExport;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
 import io.kvasir.replication.disk.DurableFiles;

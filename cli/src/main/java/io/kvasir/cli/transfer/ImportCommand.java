@@ -6,14 +6,20 @@ import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.table.NewTable;
+import io.kvasir.cli.terminal.Progress;
 import io.kvasir.cli.terminal.ProgressDisplay;
 import io.kvasir.cli.terminal.Screen;
-import io.kvasir.cli.transfer.source.ImportSource;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
-import io.kvasir.cli.transfer.source.WorkbenchModel;
-import io.kvasir.cli.transfer.source.WorkbenchTable;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.TableIndex;
 import io.kvasir.client.TableNotFoundException;
+import io.kvasir.engines.transfer.ImportReport;
+import io.kvasir.engines.transfer.ImportRun;
+import io.kvasir.engines.transfer.ImportSettings;
+import io.kvasir.formats.source.ImportSource;
+import io.kvasir.formats.source.ImportSource.Format;
+import io.kvasir.formats.source.IndexDefinition;
+import io.kvasir.formats.source.WorkbenchModel;
+import io.kvasir.formats.source.WorkbenchTable;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -26,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -211,8 +218,20 @@ public final class ImportCommand implements Callable<Integer> {
         return status;
     }
 
+    private static TableIndex global(IndexDefinition index) {
+        return new TableIndex(
+                index.name(),
+                TableIndex.Scope.GLOBAL,
+                index.partitionKey(),
+                index.sortKey(),
+                index.projectsAll(),
+                index.projected(),
+                TableIndex.State.CREATING);
+    }
+
     private void create(KvasirClient client, String name, WorkbenchTable table) {
-        if (NewTable.create(client, name, table.schema(), table.indexes())) {
+        List<TableIndex> indexes = table.indexes().stream().map(ImportCommand::global).toList();
+        if (NewTable.create(client, name, table.schema(), indexes)) {
             screen.err()
                     .println(
                             "created table "
@@ -252,10 +271,12 @@ public final class ImportCommand implements Callable<Integer> {
                         source.file().map(Path::toString).orElse(STANDARD_INPUT)
                                 + ": "
                                 + run.beginning());
-        ImportReport report = ProgressDisplay.during(screen, run::progress, run::run);
+        Supplier<Progress> progress =
+                () -> new Progress(run.items(), run.bytes(), run.bytesTotal(), run.elapsed());
+        ImportReport report = ProgressDisplay.during(screen, progress, run::run);
         print(
                 report,
-                run.progress().perSecond(),
+                progress.get().perSecond(),
                 rejectedFile,
                 Optional.of(table).filter(_ -> isOneOfMany));
         run.remarks().forEach(screen::warn);

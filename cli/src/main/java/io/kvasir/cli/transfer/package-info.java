@@ -1,5 +1,4 @@
-/// `kvasir import` and `kvasir export`: concurrent bulk transfer between files and tables, with
-/// checkpoints. Uses only the client.
+/// `kvasir import` and `kvasir export`: the commands that move items between files and tables.
 @NullMarked
 package io.kvasir.cli.transfer;
 

@@ -7,6 +7,8 @@ import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.engines.trigger.FailedChange;
+import io.kvasir.engines.trigger.FailedChanges;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.util.List;

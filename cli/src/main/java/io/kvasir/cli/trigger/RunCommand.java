@@ -1,5 +1,6 @@
 package io.kvasir.cli.trigger;
 
+import io.kvasir.cli.option.ClientSecurity;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.AccessDeniedException;
@@ -7,8 +8,13 @@ import io.kvasir.client.ChangeGroup;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableDescription;
+import io.kvasir.engines.trigger.Attempts;
+import io.kvasir.engines.trigger.FailedChanges;
+import io.kvasir.engines.trigger.HttpTarget;
+import io.kvasir.engines.trigger.ProcessTarget;
+import io.kvasir.engines.trigger.Target;
+import io.kvasir.engines.trigger.Trigger;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.lifecycle.Closing;
@@ -21,10 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -44,7 +46,6 @@ import picocli.CommandLine.Parameters;
 public final class RunCommand implements Callable<Integer> {
     private static final double MILLIS = 1000;
     private static final int PARALLEL_MAX = 64;
-    private static final Duration RETRY_POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final Screen screen;
     @Mixin private Connection connection;
@@ -172,7 +173,11 @@ public final class RunCommand implements Callable<Integer> {
 
     private Target target(Duration limit, Closing parts) {
         return receiver.url == null
-                ? new ProcessTarget(String.valueOf(receiver.exec), limit, screen.out())
+                ? new ProcessTarget(
+                        String.valueOf(receiver.exec),
+                        limit,
+                        screen.out(),
+                        ClientSecurity::withoutCredentials)
                 : parts.add(new HttpTarget(receiver.url, limit));
     }
 
@@ -223,11 +228,9 @@ public final class RunCommand implements Callable<Integer> {
         announceIfNew(failed);
         Trigger trigger =
                 new Trigger(
-                        client,
-                        described,
                         new Attempts(target, attempts, pause, screen.err()::println),
                         failed,
-                        new TableArn(region, TableArn.DEFAULT.account()));
+                        new LambdaEvents(client, described, region)::formatOf);
         List<ChangeGroup> members = new ArrayList<>();
         for (int i = 0; i < parallel; i++) {
             ChangeGroup member = client.group(table, group).limit(batch);
@@ -237,7 +240,7 @@ public final class RunCommand implements Callable<Integer> {
             if (metricsPort != null) {
                 serveMetrics(metricsPort, trigger, members, parts);
             }
-            runAll(trigger, members);
+            trigger.run(members);
         }
     }
 
@@ -255,62 +258,6 @@ public final class RunCommand implements Callable<Integer> {
             throw denied;
         } catch (KvasirException e) {
             // The members retry and report an unavailable cluster themselves.
-        }
-    }
-
-    /// Runs until this thread is interrupted or a member fails.
-    private void runAll(Trigger trigger, List<ChangeGroup> members) throws Exception {
-        try (ExecutorService threads =
-                Executors.newThreadPerTaskExecutor(
-                        Thread.ofVirtual().name("kvasir-trigger-", 0).factory())) {
-            var running = new ExecutorCompletionService<@Nullable Void>(threads);
-            for (ChangeGroup member : members) {
-                running.submit(() -> run(trigger, member), null);
-            }
-            running.submit(() -> redeliverMarked(trigger), null);
-            try {
-                running.take().get();
-            } catch (InterruptedException e) {
-                // Shutdown was requested.
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof Exception cause ? cause : e;
-            } finally {
-                threads.shutdownNow();
-            }
-        }
-    }
-
-    private void run(Trigger trigger, ChangeGroup member) {
-        try (member) {
-            member.run(changes -> {
-                if (changes.isGap()) {
-                    screen.err()
-                            .println(
-                                    "changes before "
-                                            + changes.changes().getFirst().change().time()
-                                            + " may have been missed: the group was inactive for"
-                                            + " longer than the stream's retention");
-                }
-                trigger.deliverBatch(changes, member::holdsLease);
-            });
-        }
-    }
-
-    private void redeliverMarked(Trigger trigger) {
-        try {
-            while (true) {
-                Thread.sleep(RETRY_POLL_INTERVAL);
-                try {
-                    trigger.redeliverMarked();
-                } catch (KvasirException e) {
-                    screen.err()
-                            .println(
-                                    "cannot check for dead-lettered changes to retry: "
-                                            + e.reason());
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -1,5 +1,5 @@
-/// `kvasir stream run` and `stream failed`: delivery of changes to commands and URLs, and the
-/// dead-letter queue.
+/// `kvasir stream run` and `stream failed`, and the encoding of their events, which is the
+/// router's.
 @NullMarked
 package io.kvasir.cli.trigger;
 

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvasir.access.user.User;
-import io.kvasir.cli.dev.RunningCluster;
-import io.kvasir.cli.local.ServerProcess;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
+import io.kvasir.launcher.RunningCluster;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;

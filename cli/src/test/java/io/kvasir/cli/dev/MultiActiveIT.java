@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.local.ServerProcess.Role;
 import io.kvasir.client.Changes;
 import io.kvasir.client.DeleteItem;
 import io.kvasir.client.Expiry;
@@ -21,6 +19,9 @@ import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
 import io.kvasir.client.TableReplicas;
 import io.kvasir.client.Watch;
+import io.kvasir.launcher.RunningRegions;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;

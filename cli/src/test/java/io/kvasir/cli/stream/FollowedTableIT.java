@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.Kvasir;
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.Changes;
 import io.kvasir.client.DeleteItem;
@@ -12,6 +11,7 @@ import io.kvasir.client.ItemChange;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Watch;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.File;

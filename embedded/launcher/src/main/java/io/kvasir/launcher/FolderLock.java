@@ -1,4 +1,4 @@
-package io.kvasir.cli.dev;
+package io.kvasir.launcher;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
@@ -8,7 +8,7 @@ import java.nio.file.StandardOpenOption;
 
 /// An exclusive lock on a data directory. The operating system releases it when the process exits
 /// for any reason.
-final class FolderLock implements AutoCloseable {
+public final class FolderLock implements AutoCloseable {
     private final FileChannel channel;
 
     private FolderLock(FileChannel channel) {
@@ -16,7 +16,7 @@ final class FolderLock implements AutoCloseable {
     }
 
     /// @throws InvalidArgumentException if another process holds the lock
-    static FolderLock take(Path folder) throws IOException {
+    public static FolderLock take(Path folder) throws IOException {
         FileChannel channel =
                 FileChannel.open(
                         folder.resolve("lock"),

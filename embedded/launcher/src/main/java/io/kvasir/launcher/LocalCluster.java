@@ -1,8 +1,9 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
-import io.kvasir.cli.local.ServerProcess.Role;
-import io.kvasir.cli.option.ArchiveLocation;
+import io.kvasir.archive.store.ArchiveLocation;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.file.FolderContent;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
@@ -147,7 +148,7 @@ public final class LocalCluster {
     /// Sets the location of the archive `local` for the routers' next start.
     ///
     /// @throws InvalidArgumentException if one is running with another
-    void useArchive(String location) {
+    public void useArchive(String location) {
         for (ServerProcess router : servers(Role.ROUTER)) {
             if (!configured(router, ARCHIVES).equals("local=" + location)) {
                 if (router.isRunning()) {
@@ -159,7 +160,7 @@ public final class LocalCluster {
         }
     }
 
-    void setUnlessPresent(Role role, String key, String value) {
+    public void setUnlessPresent(Role role, String key, String value) {
         servers(role).stream()
                 .filter(server -> configured(server, key).isEmpty())
                 .forEach(server -> server.change(key, value));

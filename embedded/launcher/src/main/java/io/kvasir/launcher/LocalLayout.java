@@ -1,6 +1,6 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ public record LocalLayout(
         int grpcPort,
         int httpPort,
         int dynamodbPort) {
-    static final String HOST = "127.0.0.1";
+    public static final String HOST = "127.0.0.1";
     private static final int SERVERS_MAX = 32;
 
     public LocalLayout {

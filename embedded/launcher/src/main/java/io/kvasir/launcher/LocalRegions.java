@@ -1,6 +1,6 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
@@ -101,7 +101,7 @@ public record LocalRegions(SequencedMap<String, LocalCluster> clusters) {
     /// keeps its port, or gets a free one.
     ///
     /// @param preferred the port by the region's index; 0 for none
-    void placeConsoles(IntUnaryOperator preferred, LoopbackPorts ports) {
+    public void placeConsoles(IntUnaryOperator preferred, LoopbackPorts ports) {
         usedPorts().forEach(ports::keep);
         List<LocalCluster> all = List.copyOf(clusters.values());
         for (int i = 0; i < all.size(); i++) {
@@ -135,7 +135,7 @@ public record LocalRegions(SequencedMap<String, LocalCluster> clusters) {
     }
 
     /// @param name a server of the first region, `REGION/SERVER`, or a region for all its servers
-    List<ServerProcess> servers(String name) {
+    public List<ServerProcess> servers(String name) {
         String[] parts = name.split("/", 2);
         LocalCluster region = clusters.get(parts[0]);
         if (region == null) {

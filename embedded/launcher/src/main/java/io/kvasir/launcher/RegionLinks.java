@@ -1,6 +1,6 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 /// of the others. Their state is a file, so any process can cut, heal and delay them. The process
 /// that serves them polls that file, and acknowledges each state with a copy.
 public final class RegionLinks {
-    static final String DIRECTORY = "links";
+    public static final String DIRECTORY = "links";
     private static final Duration DELAY_MAX = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 100;
@@ -50,7 +50,7 @@ public final class RegionLinks {
     /// @param router the name of the target router in the region `to`
     /// @param port the proxy's loopback port
     /// @param target the router's `host:port`
-    record Link(
+    public record Link(
             String from,
             String to,
             String router,
@@ -98,7 +98,7 @@ public final class RegionLinks {
     }
 
     /// @param root the directory that was passed to [#create]
-    RegionLinks(Path root) {
+    public RegionLinks(Path root) {
         folder = root.toAbsolutePath().normalize().resolve(DIRECTORY);
         desired = folder.resolve("desired");
         applied = folder.resolve("applied");
@@ -171,7 +171,7 @@ public final class RegionLinks {
         return Duration.ofMillis(links().stream().mapToLong(Link::delayMillis).max().orElse(0));
     }
 
-    List<Link> links() {
+    public List<Link> links() {
         return read(desired);
     }
 
@@ -265,18 +265,18 @@ public final class RegionLinks {
     }
 
     /// The ID of the process that serves the links.
-    Optional<Long> server() {
+    public Optional<Long> server() {
         return ProcessIdentity.read(pid)
                 .filter(ProcessIdentity::isRunning)
                 .map(ProcessIdentity::pid);
     }
 
-    Path log() {
+    public Path log() {
         return folder.resolve("log");
     }
 
     /// Serves the links in a process that outlives this one, unless they are served already.
-    void startServer() throws IOException {
+    public void startServer() throws IOException {
         if (server().isPresent()) {
             return;
         }
@@ -291,7 +291,7 @@ public final class RegionLinks {
         }
     }
 
-    void stopServer() {
+    public void stopServer() {
         server().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
         await(() -> server().isEmpty());
     }

@@ -1,10 +1,6 @@
-package io.kvasir.cli.dev;
+package io.kvasir.launcher;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.local.ServerProcess.Role;
-import io.kvasir.cli.server.Server;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
@@ -73,12 +69,12 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     /// @param lock the data directory's lock, which is released last
-    static RunningCluster start(LocalCluster cluster, FolderLock lock) throws IOException {
+    public static RunningCluster start(LocalCluster cluster, FolderLock lock) throws IOException {
         return start(cluster, lock, Server.NODE);
     }
 
     /// @param node starts each storage node
-    static RunningCluster start(LocalCluster cluster, FolderLock lock, Server<?> node)
+    public static RunningCluster start(LocalCluster cluster, FolderLock lock, Server<?> node)
             throws IOException {
         return start(cluster, lock, node, Map.of());
     }

@@ -1,12 +1,6 @@
-package io.kvasir.cli.dev;
+package io.kvasir.launcher;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.LocalRegions;
-import io.kvasir.cli.local.RegionLinks;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.local.ServerProcess.Role;
-import io.kvasir.cli.server.Server;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
@@ -51,7 +45,7 @@ public final class RunningRegions implements AutoCloseable {
 
     /// @param lock the lock of the first region's directory
     /// @param flags settings that apply to this start only
-    static RunningRegions start(
+    public static RunningRegions start(
             LocalRegions regions,
             FolderLock lock,
             Server<?> node,

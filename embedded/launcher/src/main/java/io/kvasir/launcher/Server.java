@@ -1,4 +1,4 @@
-package io.kvasir.cli.server;
+package io.kvasir.launcher;
 
 import io.kvasir.control.app.ControlPlane;
 import io.kvasir.control.app.ControlPlaneConfig;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
@@ -274,7 +274,7 @@ public final class ServerProcess {
         return url("dynamodb-port", "client-tls");
     }
 
-    URI url(String portSetting, String modeSetting) {
+    public URI url(String portSetting, String modeSetting) {
         boolean secure = settingIn(settings(), modeSetting).orElse("").matches("\\W*require\\b.*");
         return URI.create((secure ? "https://" : "http://") + host() + ":" + setting(portSetting));
     }
@@ -329,7 +329,7 @@ public final class ServerProcess {
     /// @param setting such as `grpc-port`
     /// @param port 0 keeps the current one
     /// @throws InvalidArgumentException if the server is running with another port
-    void listenOn(String setting, int port) {
+    public void listenOn(String setting, int port) {
         String wanted = Integer.toString(port);
         if (port == 0 || setting(setting).equals(wanted)) {
             return;
@@ -348,7 +348,7 @@ public final class ServerProcess {
 
     /// @throws InvalidArgumentException if the server is stopped and another process listens on one
     ///   of its ports
-    void requireFreePorts() {
+    public void requireFreePorts() {
         if (isRunning()) {
             return;
         }

@@ -1,4 +1,4 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

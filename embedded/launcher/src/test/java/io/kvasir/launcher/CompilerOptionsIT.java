@@ -1,4 +1,4 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +26,10 @@ final class CompilerOptionsIT {
     })
     void limitsInliningBelowFourCores(int processors, String cpuLimit, boolean limited)
             throws Exception {
-        Path script = Files.copy(Path.of("../kvasir"), home.resolve("kvasir"));
+        Path script =
+                Files.copy(
+                        Path.of(System.getProperty("kvasir.home"), "kvasir"),
+                        home.resolve("kvasir"));
         Path bin = Files.createDirectories(home.resolve("runtime/bin"));
         Files.createDirectory(home.resolve("lib"));
         Files.createFile(home.resolve("kvasir.aot"));

@@ -1,9 +1,9 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;

@@ -1,10 +1,10 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.archive.store.Archive;
-import io.kvasir.cli.option.ArchiveLocation;
+import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetAddress;

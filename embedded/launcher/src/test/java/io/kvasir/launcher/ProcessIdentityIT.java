@@ -1,8 +1,8 @@
-package io.kvasir.cli.local;
+package io.kvasir.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.ServerProcess.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

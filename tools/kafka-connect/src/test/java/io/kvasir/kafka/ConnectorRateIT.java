@@ -3,9 +3,9 @@ package io.kvasir.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.lang.management.ManagementFactory;

@@ -14,9 +14,9 @@ import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.from
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromSs;
 
 import io.kvasir.cli.Kvasir;
-import io.kvasir.cli.local.Build;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.embedded.EphemeralCluster;
+import io.kvasir.launcher.Build;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.BatchGet;
 import io.kvasir.client.BatchGetResult;
 import io.kvasir.client.BatchWrite;
@@ -28,6 +27,7 @@ import io.kvasir.client.TableIndex;
 import io.kvasir.client.TableNotFoundException;
 import io.kvasir.client.TransactWrite;
 import io.kvasir.client.UpdateItem;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;

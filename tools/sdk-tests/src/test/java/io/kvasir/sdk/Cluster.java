@@ -1,7 +1,7 @@
 package io.kvasir.sdk;
 
-import io.kvasir.cli.dev.RunningCluster;
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.RunningCluster;
+import io.kvasir.launcher.ServerProcess.Role;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

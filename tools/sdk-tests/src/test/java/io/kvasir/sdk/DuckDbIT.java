@@ -3,7 +3,7 @@ package io.kvasir.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.dev.RunningCluster;
+import io.kvasir.launcher.RunningCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -6,14 +6,14 @@ import static org.awaitility.Awaitility.await;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromN;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.LocalLayout;
-import io.kvasir.cli.local.ServerProcess;
-import io.kvasir.cli.server.Server;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Query;
 import io.kvasir.client.TransactWrite;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.Server;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.node.app.NodeConfig;

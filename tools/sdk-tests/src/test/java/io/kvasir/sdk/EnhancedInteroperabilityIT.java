@@ -3,7 +3,6 @@ package io.kvasir.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.InstantAs;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PartitionKey;
@@ -11,6 +10,7 @@ import io.kvasir.client.RecordTable;
 import io.kvasir.client.SortKey;
 import io.kvasir.client.VersionAttribute;
 import io.kvasir.client.VersionConflictException;
+import io.kvasir.launcher.RunningCluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.DeleteItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Query;
@@ -22,6 +21,7 @@ import io.kvasir.examples.client.FirstSteps;
 import io.kvasir.examples.client.FullTextSearch;
 import io.kvasir.examples.client.Outbox;
 import io.kvasir.examples.client.RegionTotals;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.item.Item;
 import java.net.URI;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.Kvasir;
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Query;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.item.AttributeValue;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.Kvasir;
-import io.kvasir.cli.dev.RunningCluster;
-import io.kvasir.cli.index.IndexCheck;
-import io.kvasir.cli.index.IndexCheck.Found;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
 import io.kvasir.client.TableIndex.State;
+import io.kvasir.engines.index.IndexCheck;
+import io.kvasir.engines.index.IndexCheck.Found;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;

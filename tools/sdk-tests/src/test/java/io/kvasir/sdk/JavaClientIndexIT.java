@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.IndexPartitionKey;
 import io.kvasir.client.IndexSortKey;
 import io.kvasir.client.KvasirClient;
@@ -16,6 +15,7 @@ import io.kvasir.client.Scan;
 import io.kvasir.client.SortKey;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;

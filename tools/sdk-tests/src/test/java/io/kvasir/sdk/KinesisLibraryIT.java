@@ -3,7 +3,7 @@ package io.kvasir.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.dev.RunningCluster;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.item.AttributeValue.StringValue;
 import io.kvasir.model.item.Item;
 import java.net.URI;

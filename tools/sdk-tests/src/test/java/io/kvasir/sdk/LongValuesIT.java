@@ -11,7 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.kvasir.cli.dev.RunningCluster;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.v1.DataGrpc;

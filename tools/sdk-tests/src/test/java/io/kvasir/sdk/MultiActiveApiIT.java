@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.dev.RunningRegions;
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.RunningRegions;
+import io.kvasir.launcher.ServerProcess.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

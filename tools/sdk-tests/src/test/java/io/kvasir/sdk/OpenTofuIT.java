@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.dev.RunningCluster;
-import io.kvasir.cli.dev.RunningRegions;
+import io.kvasir.launcher.RunningCluster;
+import io.kvasir.launcher.RunningRegions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.item.Item;
 import io.kvasir.routing.execute.call.AttemptTimeouts;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.kvasir.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.cli.dev.RunningCluster;
+import io.kvasir.launcher.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

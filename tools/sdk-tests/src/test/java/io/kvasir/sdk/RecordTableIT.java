@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.ConditionFailedException;
 import io.kvasir.client.Expression;
 import io.kvasir.client.IndexPartitionKey;
@@ -22,6 +21,7 @@ import io.kvasir.client.TransactionCanceledException;
 import io.kvasir.client.VersionAttribute;
 import io.kvasir.client.VersionConflictException;
 import io.kvasir.client.mapping.MappingException;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.table.StreamView;
 import java.time.Duration;

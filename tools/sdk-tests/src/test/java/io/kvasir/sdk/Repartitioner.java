@@ -2,8 +2,8 @@ package io.kvasir.sdk;
 
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeyRange;

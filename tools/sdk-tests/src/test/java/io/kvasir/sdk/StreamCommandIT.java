@@ -3,8 +3,8 @@ package io.kvasir.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.cli.Kvasir;
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.launcher.RunningCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,6 @@ package io.kvasir.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.DeleteItem;
 import io.kvasir.client.ExecuteStatement;
 import io.kvasir.client.KvasirClient;
@@ -12,6 +11,7 @@ import io.kvasir.client.Scan;
 import io.kvasir.client.Session;
 import io.kvasir.client.Statement;
 import io.kvasir.client.TableIndex;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.Kvasir;
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.launcher.RunningCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.URI;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.index;
+package io.kvasir.engines.index;
 
 import io.kvasir.client.BatchGet;
 import io.kvasir.client.DeadlineExceededException;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.index;
+package io.kvasir.engines.index;
 
 import io.kvasir.client.Cursor;
 import io.kvasir.client.KvasirClient;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.index;
+package io.kvasir.engines.index;
 
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;

@@ -1,5 +1,5 @@
 /// Client-side checks that secondary indexes match their tables. Uses only the public client API.
 @NullMarked
-package io.kvasir.cli.index;
+package io.kvasir.engines.index;
 
 import org.jspecify.annotations.NullMarked;

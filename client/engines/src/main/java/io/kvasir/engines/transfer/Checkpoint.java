@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer;
+package io.kvasir.engines.transfer;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;

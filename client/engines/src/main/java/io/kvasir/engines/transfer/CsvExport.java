@@ -1,9 +1,9 @@
-package io.kvasir.cli.transfer;
+package io.kvasir.engines.transfer;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
-import io.kvasir.cli.transfer.csv.CsvColumns;
 import io.kvasir.client.TableDescription;
+import io.kvasir.formats.csv.CsvColumns;
 import io.kvasir.model.item.Item;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 
 /// A CSV export in progress. The header depends on every item, so items are spooled to a temporary
 /// file during the scan. A second scan could find attributes that the first did not.
-final class CsvExport implements Closeable {
+public final class CsvExport implements Closeable {
     private final CsvColumns columns;
     private final FileChannel spool;
     private final Writer spoolWriter;
     private boolean isAscii;
 
     /// @param directory for the temporary file
-    CsvExport(TableDescription table, char separator, Path directory) throws IOException {
+    public CsvExport(TableDescription table, char separator, Path directory) throws IOException {
         this.columns =
                 new CsvColumns(
                         table.keySchema(),
@@ -49,7 +49,7 @@ final class CsvExport implements Closeable {
         this.spoolWriter = new BufferedWriter(Channels.newWriter(spool, StandardCharsets.UTF_8));
     }
 
-    synchronized void add(List<Item> items) throws IOException {
+    public synchronized void add(List<Item> items) throws IOException {
         for (Item item : items) {
             columns.add(item);
             String line = JsonItems.write(item, JsonFormat.DYNAMODB);
@@ -60,7 +60,7 @@ final class CsvExport implements Closeable {
 
     /// @param marksUtf8 whether non-ASCII output starts with a byte order mark, without which Excel
     ///   assumes a legacy encoding
-    synchronized void writeTo(Writer out, boolean marksUtf8) throws IOException {
+    public synchronized void writeTo(Writer out, boolean marksUtf8) throws IOException {
         spoolWriter.flush();
         out.append(marksUtf8 && !isAscii ? "\uFEFF" : "").append(columns.header());
         BufferedReader lines =

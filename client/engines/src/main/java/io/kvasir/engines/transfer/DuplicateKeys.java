@@ -1,9 +1,9 @@
-package io.kvasir.cli.transfer;
+package io.kvasir.engines.transfer;
 
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.kvasir.archive.json.JsonItems;
-import io.kvasir.cli.transfer.source.Warnings;
+import io.kvasir.formats.source.Warnings;
 import io.kvasir.model.item.AttributeValue;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer;
+package io.kvasir.engines.transfer;
 
 import java.time.Duration;
 import java.util.Optional;

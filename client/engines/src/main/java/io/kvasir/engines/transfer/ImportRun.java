@@ -1,10 +1,11 @@
-package io.kvasir.cli.transfer;
+package io.kvasir.engines.transfer;
 
-import io.kvasir.cli.terminal.Progress;
-import io.kvasir.cli.transfer.source.ImportSource;
-import io.kvasir.cli.transfer.source.OpenedSource;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.TableDescription;
+import io.kvasir.client.TableIndex;
+import io.kvasir.formats.source.ImportSource;
+import io.kvasir.formats.source.IndexDefinition;
+import io.kvasir.formats.source.OpenedSource;
 import io.kvasir.model.key.KeySchema;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
-/// One run of an import, from the start or from a checkpoint.
+/// One run of an import, from the start or from a checkpoint. Any thread may read its progress.
 public final class ImportRun {
     private static final long CHECKPOINT_PERIOD_SECONDS = 1;
 
@@ -47,7 +48,11 @@ public final class ImportRun {
         this.checkpointFile = checkpointFile;
         TableDescription into = client.describeTable(table);
         KeySchema schema = into.keySchema();
-        this.source = OpenedSource.open(source.into(into.indexes()), schema, table);
+        this.source =
+                OpenedSource.open(
+                        source.into(into.indexes().stream().map(ImportRun::definition).toList()),
+                        schema,
+                        table);
         try {
             String identity = this.source.identity();
             this.from =
@@ -60,6 +65,15 @@ public final class ImportRun {
             throw e;
         }
         this.importer = new Importer(client, schema, settings, from, rejectedLines, acknowledged);
+    }
+
+    private static IndexDefinition definition(TableIndex index) {
+        return new IndexDefinition(
+                index.name(),
+                index.partitionKey(),
+                index.sortKey(),
+                index.showsAll(),
+                index.shows());
     }
 
     /// Describes the detected format, and the resume position if there is one.
@@ -78,13 +92,19 @@ public final class ImportRun {
         return Stream.concat(source.remarks().stream(), importer.warnings().stream()).toList();
     }
 
-    /// May be called from any thread during the run.
-    public Progress progress() {
-        return new Progress(
-                importer.imported() - from.imported(),
-                importer.watermark().bytes(),
-                source.bytesTotal(),
-                elapsed());
+    /// The items imported so far, without those before the checkpoint.
+    public long items() {
+        return importer.imported() - from.imported();
+    }
+
+    /// The bytes of input processed so far.
+    public long bytes() {
+        return importer.watermark().bytes();
+    }
+
+    /// The size of the input; 0 if unknown.
+    public long bytesTotal() {
+        return source.bytesTotal();
     }
 
     public ImportReport run() throws IOException, InterruptedException {
@@ -122,7 +142,7 @@ public final class ImportRun {
         });
     }
 
-    private Duration elapsed() {
+    public Duration elapsed() {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 

@@ -1,15 +1,15 @@
-package io.kvasir.cli.transfer;
+package io.kvasir.engines.transfer;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.transfer.source.OpenedSource;
 import io.kvasir.client.BatchWrite;
 import io.kvasir.client.BatchWriteResult;
 import io.kvasir.client.InvalidRequestException;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.PutItem;
+import io.kvasir.formats.source.OpenedSource;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer;
+package io.kvasir.engines.transfer;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;

@@ -1,7 +1,7 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
-import io.kvasir.cli.trigger.Target.Delivery;
-import io.kvasir.cli.trigger.Target.Event;
+import io.kvasir.engines.trigger.Target.Delivery;
+import io.kvasir.engines.trigger.Target.Event;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /// @param max how often an event may be refused
 /// @param pause the first one; each is twice as long, up to a minute
 /// @param log receives one line for each failed attempt
-record Attempts(Target target, int max, Duration pause, Consumer<String> log) {
+public record Attempts(Target target, int max, Duration pause, Consumer<String> log) {
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
     private static final int DOUBLINGS_MAX = 16;
 

@@ -1,4 +1,4 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

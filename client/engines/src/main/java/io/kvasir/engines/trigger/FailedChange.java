@@ -1,4 +1,4 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import io.kvasir.model.item.Item;
 import java.time.Instant;
@@ -7,4 +7,4 @@ import java.time.Instant;
 ///
 /// @param id the sequence number, plus a suffix that makes it unique across shards
 /// @param kind INSERT, MODIFY or REMOVE
-record FailedChange(String id, String kind, Item key, String reason, Instant failedAt) {}
+public record FailedChange(String id, String kind, Item key, String reason, Instant failedAt) {}

@@ -1,12 +1,12 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
-import io.kvasir.cli.trigger.Target.Event;
 import io.kvasir.client.DeleteItem;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Query;
 import io.kvasir.client.TableNotFoundException;
+import io.kvasir.engines.trigger.Target.Event;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.BinaryValue;
@@ -25,7 +25,7 @@ import java.util.Optional;
 /// A consumer group's dead-letter queue, stored in the table `kvasir.groups` with the group's
 /// position. Each change has a list entry, and its event in chunks, because both images of a large
 /// item exceed the item size limit.
-final class FailedChanges {
+public final class FailedChanges {
     private static final String TABLE = "kvasir.groups";
     private static final String GROUP = "group";
     private static final String ENTRY = "entry";
@@ -43,13 +43,13 @@ final class FailedChanges {
     private final GroupName group;
 
     /// @param group the group's name
-    FailedChanges(KvasirClient client, String table, String group) {
+    public FailedChanges(KvasirClient client, String table, String group) {
         this.client = client;
         this.group = new GroupName(new TableName(table), group);
     }
 
     /// Whether the group has ever run: its first request stores an entry.
-    boolean groupExists() {
+    public boolean groupExists() {
         return !items(all().limit(1), 1).isEmpty();
     }
 
@@ -77,7 +77,7 @@ final class FailedChanges {
     }
 
     /// Oldest first.
-    List<FailedChange> list(int max) {
+    public List<FailedChange> list(int max) {
         return entries(FAILED, max).stream()
                 .map(item ->
                         new FailedChange(
@@ -92,7 +92,7 @@ final class FailedChanges {
     }
 
     /// Marks the change for redelivery by a running member of the group.
-    void markForRetry(FailedChange change) {
+    public void markForRetry(FailedChange change) {
         put(key(AGAIN + change.id()));
     }
 

@@ -1,4 +1,4 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// A target that posts each event to one URL. It follows no redirects and uses no proxy.
-final class HttpTarget implements Target, AutoCloseable {
+public final class HttpTarget implements Target, AutoCloseable {
     /// Statuses for an incomplete request, throttling, overload and gateway errors.
     private static final Set<Integer> UNAVAILABLE_STATUSES = Set.of(408, 429, 502, 503, 504);
 
@@ -36,7 +36,7 @@ final class HttpTarget implements Target, AutoCloseable {
     private final Duration timeLimit;
     private final HttpClient client;
 
-    HttpTarget(String address, Duration timeLimit) {
+    public HttpTarget(String address, Duration timeLimit) {
         this.address = parse(address);
         this.timeLimit = timeLimit;
         this.client =

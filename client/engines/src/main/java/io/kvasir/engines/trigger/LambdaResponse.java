@@ -1,11 +1,11 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import io.kvasir.cli.trigger.Target.Delivery;
+import io.kvasir.engines.trigger.Target.Delivery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

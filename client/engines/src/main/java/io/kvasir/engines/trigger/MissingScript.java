@@ -1,4 +1,4 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,6 +1,5 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
-import io.kvasir.cli.option.ClientSecurity;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// A target that runs a command for each event. The command reads the event from standard input,
@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 /// @param command a shell command
 /// @param timeLimit after which it is terminated
 /// @param out receives the command's standard output
-record ProcessTarget(String command, Duration timeLimit, PrintStream out) implements Target {
+/// @param prepare adjusts each child process, such as its environment
+public record ProcessTarget(
+        String command, Duration timeLimit, PrintStream out, UnaryOperator<ProcessBuilder> prepare)
+        implements Target {
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     /// The shell's exit statuses for a command that is not executable or not found.
@@ -60,8 +63,8 @@ record ProcessTarget(String command, Duration timeLimit, PrintStream out) implem
                 : new Delivery.Unreachable("the command's output could not be read to its end");
     }
 
-    private static ProcessBuilder shell(String command) {
-        return ClientSecurity.withoutCredentials(new ProcessBuilder("/bin/sh", "-c", command))
+    private ProcessBuilder shell(String line) {
+        return prepare.apply(new ProcessBuilder("/bin/sh", "-c", line))
                 .redirectError(Redirect.INHERIT);
     }
 

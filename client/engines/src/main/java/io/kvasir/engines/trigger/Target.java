@@ -1,10 +1,10 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import java.util.List;
 import java.util.OptionalInt;
 
 /// A receiver of events: a command or an HTTP endpoint.
-interface Target {
+public interface Target {
     /// A batch of changes in Lambda's event format.
     ///
     /// @param sequenceNumbers of its records, in order

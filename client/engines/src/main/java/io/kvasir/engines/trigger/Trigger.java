@@ -1,21 +1,15 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
-import io.kvasir.cli.trigger.Target.Delivery;
-import io.kvasir.cli.trigger.Target.Event;
+import io.kvasir.client.ChangeGroup;
 import io.kvasir.client.ItemChange;
-import io.kvasir.client.KvasirClient;
-import io.kvasir.client.TableDescription;
+import io.kvasir.client.KvasirException;
 import io.kvasir.client.TakenChange;
 import io.kvasir.client.TakenChanges;
-import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.table.ChangeStream;
-import io.kvasir.router.dynamodb.operation.TableArn;
-import io.kvasir.router.dynamodb.operation.stream.StreamRecords;
-import io.kvasir.routing.request.EncodedItem;
-import io.kvasir.routing.stream.Change;
-import io.kvasir.routing.stream.SequenceNumbers;
+import io.kvasir.engines.trigger.Target.Delivery;
+import io.kvasir.engines.trigger.Target.Event;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -30,53 +25,101 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The delivery of a group's batches to a target. A batch that keeps failing is bisected until the
 /// failing change is isolated, and that change is dead-lettered.
-final class Trigger {
+public final class Trigger {
     private static final long LEASE_CHECK_MILLIS = 100;
+    private static final Duration RETRY_POLL_INTERVAL = Duration.ofSeconds(5);
 
-    private final KvasirClient client;
     private final Attempts attempts;
     private final FailedChanges failed;
-    private final TableArn arns;
+    private final Function<TakenChanges, EventFormat> formats;
     private final AtomicLong processed = new AtomicLong();
     private final AtomicLong setAside = new AtomicLong();
 
-    private volatile TableDescription table;
-
-    Trigger(
-            KvasirClient client,
-            TableDescription table,
-            Attempts attempts,
-            FailedChanges failed,
-            TableArn arns) {
-        this.client = client;
-        this.table = table;
+    /// @param formats returns the event format of a batch
+    public Trigger(
+            Attempts attempts, FailedChanges failed, Function<TakenChanges, EventFormat> formats) {
         this.attempts = attempts;
         this.failed = failed;
-        this.arns = arns;
+        this.formats = formats;
     }
 
-    long processed() {
+    public long processed() {
         return processed.get();
     }
 
-    long setAside() {
+    public long setAside() {
         return setAside.get();
+    }
+
+    /// Runs until this thread is interrupted or a member fails.
+    public void run(List<ChangeGroup> members) throws Exception {
+        try (ExecutorService threads =
+                Executors.newThreadPerTaskExecutor(
+                        Thread.ofVirtual().name("kvasir-trigger-", 0).factory())) {
+            var running = new ExecutorCompletionService<@Nullable Void>(threads);
+            for (ChangeGroup member : members) {
+                running.submit(() -> consume(member), null);
+            }
+            running.submit(this::pollForRetries, null);
+            try {
+                running.take().get();
+            } catch (InterruptedException e) {
+                // Shutdown was requested.
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof Exception cause ? cause : e;
+            } finally {
+                threads.shutdownNow();
+            }
+        }
+    }
+
+    private void consume(ChangeGroup member) {
+        try (member) {
+            member.run(changes -> {
+                if (changes.isGap()) {
+                    attempts.log()
+                            .accept(
+                                    "changes before "
+                                            + changes.changes().getFirst().change().time()
+                                            + " may have been missed: the group was inactive for"
+                                            + " longer than the stream's retention");
+                }
+                deliverBatch(changes, member::holdsLease);
+            });
+        }
+    }
+
+    private void pollForRetries() {
+        try {
+            while (true) {
+                Thread.sleep(RETRY_POLL_INTERVAL);
+                try {
+                    redeliverMarked();
+                } catch (KvasirException e) {
+                    attempts.log()
+                            .accept(
+                                    "cannot check for dead-lettered changes to retry: "
+                                            + e.reason());
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /// Returns when each change is processed or dead-lettered, or when the lease is lost. In that
     /// case the delivery in flight is cancelled, because another member may be ahead of it.
-    void deliverBatch(TakenChanges taken, BooleanSupplier holdsLease) {
-        StreamRecords records =
-                new StreamRecords(
-                        table.name(), table.id(), stream(taken.stream()), taken.shardId(), arns);
-        List<Change> changes = taken.changes().stream().map(Trigger::asRecorded).toList();
+    private void deliverBatch(TakenChanges taken, BooleanSupplier holdsLease) {
+        EventFormat format = formats.apply(taken);
         try (ExecutorService worker = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<?> delivery =
                     worker.submit(() -> {
-                        deliver(records, changes, holdsLease);
+                        deliver(format, taken.changes(), holdsLease);
                         return null;
                     });
             try {
@@ -116,7 +159,7 @@ final class Trigger {
     }
 
     /// Retries the dead-lettered changes that `stream failed --retry` has marked.
-    void redeliverMarked() throws InterruptedException {
+    private void redeliverMarked() throws InterruptedException {
         failed.redeliver(event -> {
             Optional<String> reason =
                     attempts.deliver(event, attempts.max(), () -> true)
@@ -132,19 +175,17 @@ final class Trigger {
         });
     }
 
-    private void deliver(StreamRecords records, List<Change> batch, BooleanSupplier holdsLease)
+    private void deliver(EventFormat format, List<TakenChange> batch, BooleanSupplier holdsLease)
             throws InterruptedException {
-        Deque<List<Change>> pending = new ArrayDeque<>(List.of(batch));
+        Deque<List<TakenChange>> pending = new ArrayDeque<>(List.of(batch));
         boolean isBisected = false;
         while (!pending.isEmpty()) {
-            List<Change> changes = pending.pop();
+            List<TakenChange> changes = pending.pop();
             int size = changes.size();
             Event event =
                     new Event(
-                            records.event(changes),
-                            changes.stream()
-                                    .map(each -> SequenceNumbers.of(each.position()))
-                                    .toList());
+                            format.event(changes),
+                            changes.stream().map(TakenChange::sequenceNumber).toList());
             int times = isBisected && size > 1 ? 1 : attempts.max();
             Delivery.Refused refused = attempts.deliver(event, times, holdsLease).orElse(null);
             if (refused == null) {
@@ -153,7 +194,7 @@ final class Trigger {
                 processed.addAndGet(refused.processed());
                 pending.push(changes.subList(refused.processed(), size));
             } else if (size == 1) {
-                deadLetter(records, changes.getFirst(), refused.reason());
+                deadLetter(format, changes.getFirst(), refused.reason());
             } else {
                 // A change that the receiver named is isolated at once.
                 int cut = refused.firstFailed().isPresent() ? 1 : size / 2;
@@ -164,56 +205,26 @@ final class Trigger {
         }
     }
 
-    private void deadLetter(StreamRecords records, Change change, String reason) {
-        String sequenceNumber = SequenceNumbers.of(change.position());
+    private void deadLetter(EventFormat format, TakenChange taken, String reason) {
+        ItemChange change = taken.change();
+        String sequenceNumber = taken.sequenceNumber();
         failed.add(
                 new FailedChange(
-                        sequenceNumber + "-" + records.id(change),
+                        sequenceNumber + "-" + format.id(taken),
                         change.kind().name(),
-                        change.key().item(),
+                        change.key(),
                         reason,
                         Instant.now()),
-                records.event(List.of(change)));
+                format.event(List.of(taken)));
         setAside.incrementAndGet();
         attempts.log()
                 .accept(
                         "dead-lettered %s of %s, sequence number %s: %s; list such changes with `%s`"
                                 .formatted(
                                         change.kind(),
-                                        JsonItems.write(change.key().item(), JsonFormat.PLAIN),
+                                        JsonItems.write(change.key(), JsonFormat.PLAIN),
                                         sequenceNumber,
                                         reason,
                                         failed.listCommand()));
-    }
-
-    /// Re-enabling creates a new stream, so the cached table description may be outdated.
-    private ChangeStream stream(int number) {
-        return find(number)
-                .or(() -> {
-                    table = client.describeTable(table.name());
-                    return find(number);
-                })
-                .orElseThrow(() ->
-                        new InvalidArgumentException(
-                                "table "
-                                        + table.name()
-                                        + " has no stream "
-                                        + number
-                                        + " any more"));
-    }
-
-    private Optional<ChangeStream> find(int number) {
-        return table.streams().stream().filter(stream -> stream.number() == number).findFirst();
-    }
-
-    private static Change asRecorded(TakenChange taken) {
-        ItemChange change = taken.change();
-        return new Change(
-                SequenceNumbers.position(taken.sequenceNumber()).orElseThrow(),
-                Change.Kind.valueOf(change.kind().name()),
-                change.expired(),
-                EncodedItem.of(change.key()),
-                change.oldItem().map(EncodedItem::of),
-                change.newItem().map(EncodedItem::of));
     }
 }

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer;
+package io.kvasir.engines.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

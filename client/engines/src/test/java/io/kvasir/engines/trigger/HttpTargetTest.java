@@ -1,10 +1,10 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.cli.trigger.Target.Delivery;
-import io.kvasir.cli.trigger.Target.Event;
+import io.kvasir.engines.trigger.Target.Delivery;
+import io.kvasir.engines.trigger.Target.Event;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

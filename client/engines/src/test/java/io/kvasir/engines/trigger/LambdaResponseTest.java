@@ -1,8 +1,8 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.cli.trigger.Target.Delivery;
+import io.kvasir.engines.trigger.Target.Delivery;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,11 +1,11 @@
-package io.kvasir.cli.trigger;
+package io.kvasir.engines.trigger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.cli.trigger.Target.Delivery;
-import io.kvasir.cli.trigger.Target.Event;
+import io.kvasir.engines.trigger.Target.Delivery;
+import io.kvasir.engines.trigger.Target.Event;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -32,7 +32,8 @@ class ProcessTargetIT {
         return new ProcessTarget(
                         "cd '" + directory + "'; " + command,
                         WAIT,
-                        new PrintStream(printed, true, UTF_8))
+                        new PrintStream(printed, true, UTF_8),
+                        child -> child)
                 .deliver(new Event("{\"Records\":[]}".getBytes(UTF_8), List.of("11", "12")));
     }
 

@@ -1,4 +1,4 @@
-package io.kvasir.cli.option;
+package io.kvasir.archive.store;
 
 import java.nio.file.Path;
 

@@ -1,8 +1,13 @@
-package io.kvasir.cli.transfer.csv;
+package io.kvasir.formats.csv;
 
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.AttributeValue;
+import java.util.Base64;
 import java.util.regex.Pattern;
 
-/// RFC 4180 quoting, and a reversible escape that keeps spreadsheets from evaluating a cell.
+/// The text of a cell: RFC 4180 quoting, Base64, and a reversible escape that keeps spreadsheets
+/// from evaluating it.
 public final class Cells {
     /// Characters that start a formula, with their full-width forms.
     private static final String FORMULA = "=+\\-@\\uff1d\\uff0b\\uff0d\\uff20";
@@ -54,6 +59,19 @@ public final class Cells {
 
     static boolean isPadded(String text) {
         return PADDED.matcher(text).find();
+    }
+
+    /// Parses a binary value.
+    ///
+    /// @param name the attribute, for the error message
+    /// @throws InvalidArgumentException if the text is not Base64
+    public static AttributeValue base64(String name, String text) {
+        try {
+            return AttributeValue.of(Bytes.ofOwned(Base64.getDecoder().decode(text)));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidArgumentException(
+                    "the value of " + name + " is not Base64: " + e.getMessage());
+        }
     }
 
     public static String quoted(String cell) {

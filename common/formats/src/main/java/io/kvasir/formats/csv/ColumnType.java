@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.csv;
+package io.kvasir.formats.csv;
 
 import java.util.Arrays;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.csv;
+package io.kvasir.formats.csv;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;

@@ -1,18 +1,16 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.Dialect;
 import io.kvasir.archive.text.TableRows.Cell;
-import io.kvasir.cli.option.KeyText;
-import io.kvasir.cli.transfer.csv.Cells;
-import io.kvasir.cli.transfer.csv.ColumnType;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
-import io.kvasir.cli.transfer.source.TableLayout.Column;
+import io.kvasir.formats.csv.Cells;
+import io.kvasir.formats.csv.ColumnType;
+import io.kvasir.formats.source.ImportSource.Format;
+import io.kvasir.formats.source.TableLayout.Column;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.BrokenText;
 import io.kvasir.model.item.Decimal;
-import io.kvasir.model.key.KeyType;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -225,7 +223,7 @@ final class CellValues {
         } else if (layout.dialect() != Dialect.CSV && !text.isEmpty()) {
             warn(BASE64, line, column, text);
         }
-        return KeyText.ofType(column.name(), KeyType.B, text);
+        return Cells.base64(column.name(), text);
     }
 
     private static AttributeValue bool(String text) {

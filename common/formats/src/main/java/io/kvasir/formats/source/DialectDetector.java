@@ -1,10 +1,10 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.Dialect;
 import io.kvasir.archive.text.TableRows;
 import io.kvasir.archive.text.TableRows.Cell;
 import io.kvasir.archive.text.TableRows.Row;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
+import io.kvasir.formats.source.ImportSource.Format;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.StringReader;
 import java.util.ArrayList;

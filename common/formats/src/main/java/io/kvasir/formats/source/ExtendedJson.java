@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import static java.util.Objects.requireNonNull;
 

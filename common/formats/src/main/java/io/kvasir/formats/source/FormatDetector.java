@@ -1,8 +1,8 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.RecordSource;
 import io.kvasir.archive.text.TextEncoding;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
+import io.kvasir.formats.source.ImportSource.Format;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema;
 import java.io.IOException;

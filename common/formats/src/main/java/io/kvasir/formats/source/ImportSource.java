@@ -1,8 +1,7 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.Dialect;
-import io.kvasir.cli.transfer.csv.ColumnType;
-import io.kvasir.client.TableIndex;
+import io.kvasir.formats.csv.ColumnType;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ public record ImportSource(
         Optional<Character> decimalSign,
         Optional<Boolean> trim,
         Optional<String> nullMarker,
-        List<TableIndex> indexes) {
+        List<IndexDefinition> indexes) {
     /// The format of the records.
     public enum Format {
         AUTO,
@@ -84,7 +83,7 @@ public record ImportSource(
         });
     }
 
-    public ImportSource into(List<TableIndex> targetIndexes) {
+    public ImportSource into(List<IndexDefinition> targetIndexes) {
         return new ImportSource(
                 file,
                 format,

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import static java.util.Objects.requireNonNull;
 
@@ -6,7 +6,7 @@ import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.archive.text.TextEncoding;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
+import io.kvasir.formats.source.ImportSource.Format;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;

@@ -1,9 +1,9 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.RecordSource;
 import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.archive.text.TextEncoding;
-import io.kvasir.cli.transfer.source.FormatDetector.Detected;
+import io.kvasir.formats.source.FormatDetector.Detected;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema;
 import java.io.Closeable;

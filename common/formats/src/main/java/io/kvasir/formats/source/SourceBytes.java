@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.StrictGzipStream;
 import io.kvasir.model.error.InvalidArgumentException;

@@ -1,13 +1,13 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.Dialect;
 import io.kvasir.archive.text.TableRows;
 import io.kvasir.archive.text.TableRows.Cell;
 import io.kvasir.archive.text.TableRows.Row;
 import io.kvasir.archive.text.TextEncoding;
-import io.kvasir.cli.transfer.csv.Cells;
-import io.kvasir.cli.transfer.csv.ColumnType;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
+import io.kvasir.formats.csv.Cells;
+import io.kvasir.formats.csv.ColumnType;
+import io.kvasir.formats.source.ImportSource.Format;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;

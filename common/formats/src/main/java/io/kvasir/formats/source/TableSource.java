@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.Dialect;
 import io.kvasir.archive.text.RecordSource;
@@ -7,8 +7,8 @@ import io.kvasir.archive.text.TableRows;
 import io.kvasir.archive.text.TableRows.Cell;
 import io.kvasir.archive.text.TableRows.Row;
 import io.kvasir.archive.text.TextEncoding;
-import io.kvasir.cli.transfer.csv.ColumnType;
-import io.kvasir.cli.transfer.source.TableLayout.Column;
+import io.kvasir.formats.csv.ColumnType;
+import io.kvasir.formats.source.TableLayout.Column;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -6,8 +6,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.TextEncoding;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
-import io.kvasir.cli.transfer.source.WorkbenchTable.Sample;
+import io.kvasir.formats.source.ImportSource.Format;
+import io.kvasir.formats.source.WorkbenchTable.Sample;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import java.io.IOException;

@@ -1,9 +1,8 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.RecordSource;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.transfer.source.WorkbenchTable.Sample;
-import io.kvasir.client.TableIndex;
+import io.kvasir.formats.source.WorkbenchTable.Sample;
 import io.kvasir.model.key.KeySchema;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -19,14 +18,17 @@ final class WorkbenchSource implements RecordSource {
     /// @param schema of the target table
     /// @param indexes of the target table
     WorkbenchSource(
-            WorkbenchTable table, KeySchema schema, List<TableIndex> indexes, JsonRecords records) {
+            WorkbenchTable table,
+            KeySchema schema,
+            List<IndexDefinition> indexes,
+            JsonRecords records) {
         this.samples = table.samples().iterator();
         this.records = records;
         if (!table.schema().equals(schema)) {
             differences.add(
                     "the table's key differs from that of " + table.name() + " in the model");
         }
-        for (TableIndex wanted : table.indexes()) {
+        for (IndexDefinition wanted : table.indexes()) {
             if (indexes.stream().noneMatch(index -> hasSameKeys(index, wanted))) {
                 differences.add(
                         "the table already existed without the model's index %s; add it with: kvasir index create"
@@ -40,7 +42,7 @@ final class WorkbenchSource implements RecordSource {
         }
     }
 
-    private static boolean hasSameKeys(TableIndex one, TableIndex other) {
+    private static boolean hasSameKeys(IndexDefinition one, IndexDefinition other) {
         return one.name().equals(other.name())
                 && one.partitionKey().equals(other.partitionKey())
                 && one.sortKey().equals(other.sortKey());

@@ -1,6 +1,5 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
-import io.kvasir.client.TableIndex;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.ListValue;
@@ -18,12 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A table of a NoSQL Workbench model.
 ///
+/// @param indexes its global secondary indexes
 /// @param samples the table's sample items and those of its facets
 /// @param unapplied the names of settings that an import does not apply
 public record WorkbenchTable(
         String name,
         KeySchema schema,
-        List<TableIndex> indexes,
+        List<IndexDefinition> indexes,
         List<Sample> samples,
         List<String> unapplied) {
     private static final String KEYS = "KeyAttributes";
@@ -64,7 +64,7 @@ public record WorkbenchTable(
                 definition.keySet().stream().filter(member -> !HANDLED.contains(member)).toList());
     }
 
-    private static TableIndex index(Map<String, AttributeValue> index) {
+    private static IndexDefinition index(Map<String, AttributeValue> index) {
         Map<String, AttributeValue> keys = object(index.get(KEYS), KEYS);
         Map<String, AttributeValue> projection =
                 index.containsKey("Projection")
@@ -77,9 +77,8 @@ public record WorkbenchTable(
                             + Warnings.shown(type)
                             + "; it must be ALL, KEYS_ONLY or INCLUDE");
         }
-        return new TableIndex(
+        return new IndexDefinition(
                 text(index, "IndexName"),
-                TableIndex.Scope.GLOBAL,
                 attributes(keys, "PartitionKey"),
                 attributes(keys, "SortKey"),
                 type.equals("ALL"),
@@ -87,8 +86,7 @@ public record WorkbenchTable(
                         ? elements(projection.get(NON_KEYS)).stream()
                                 .map(each -> text(Map.of(NON_KEYS, each), NON_KEYS))
                                 .toList()
-                        : List.of(),
-                TableIndex.State.CREATING);
+                        : List.of());
     }
 
     private static List<KeyAttribute> attributes(Map<String, AttributeValue> keys, String role) {

@@ -1,4 +1,4 @@
-package io.kvasir.cli.transfer.csv;
+package io.kvasir.formats.csv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.transfer.source.ImportSource;
-import io.kvasir.cli.transfer.source.OpenedSource;
+import io.kvasir.formats.source.ImportSource;
+import io.kvasir.formats.source.OpenedSource;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;

@@ -1,12 +1,12 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
-import static io.kvasir.cli.transfer.source.InputFile.item;
+import static io.kvasir.formats.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
-import io.kvasir.cli.transfer.source.InputFile.Read;
+import io.kvasir.formats.source.ImportSource.Format;
+import io.kvasir.formats.source.InputFile.Read;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

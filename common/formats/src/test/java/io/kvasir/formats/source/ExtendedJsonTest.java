@@ -1,13 +1,13 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
-import static io.kvasir.cli.transfer.source.InputFile.item;
+import static io.kvasir.formats.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
-import io.kvasir.cli.transfer.source.InputFile.Read;
+import io.kvasir.formats.source.ImportSource.Format;
+import io.kvasir.formats.source.InputFile.Read;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;

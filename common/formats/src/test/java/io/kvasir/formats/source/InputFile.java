@@ -1,7 +1,7 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.transfer.source.ImportSource.Format;
+import io.kvasir.formats.source.ImportSource.Format;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;

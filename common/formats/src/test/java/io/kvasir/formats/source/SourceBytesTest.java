@@ -1,10 +1,10 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
-import static io.kvasir.cli.transfer.source.InputFile.item;
+import static io.kvasir.formats.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.cli.transfer.source.InputFile.Read;
+import io.kvasir.formats.source.InputFile.Read;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

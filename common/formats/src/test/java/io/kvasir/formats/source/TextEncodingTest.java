@@ -1,6 +1,6 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
-import static io.kvasir.cli.transfer.source.InputFile.item;
+import static io.kvasir.formats.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,18 +1,19 @@
-package io.kvasir.cli.transfer.source;
+package io.kvasir.formats.source;
 
-import static io.kvasir.cli.transfer.source.InputFile.item;
+import static io.kvasir.formats.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.cli.transfer.source.InputFile.Read;
-import io.kvasir.client.TableIndex;
+import io.kvasir.formats.source.InputFile.Read;
 import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,9 +47,12 @@ class WorkbenchModelTest {
                 .isEqualTo(KeySchema.of("id", KeyType.S, "at", KeyType.B));
         assertThat(model.table("Parts").indexes())
                 .containsExactly(
-                        TableIndex.global("by-kind", "kind", KeyType.S)
-                                .andSortKey("n", KeyType.N)
-                                .showingOnly("name"));
+                        new IndexDefinition(
+                                "by-kind",
+                                List.of(new KeyAttribute("kind", KeyType.S)),
+                                List.of(new KeyAttribute("n", KeyType.N)),
+                                false,
+                                List.of("name")));
         assertThatThrownBy(() -> model.table("Other")).hasMessageContaining("Parts, Orders");
     }
 

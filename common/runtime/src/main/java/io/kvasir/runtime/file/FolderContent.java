@@ -1,4 +1,4 @@
-package io.kvasir.cli.local;
+package io.kvasir.runtime.file;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.kvasir.bench.compare;
 
 import io.kvasir.bench.store.ItemBatches;
-import io.kvasir.cli.local.LocalRegions;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.launcher.LocalRegions;
 import io.kvasir.proto.v1.Backup;
 import java.util.Map;
 import java.util.SplittableRandom;

@@ -1,6 +1,6 @@
 package io.kvasir.bench.compare;
 
-import io.kvasir.cli.local.FolderContent;
+import io.kvasir.runtime.file.FolderContent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

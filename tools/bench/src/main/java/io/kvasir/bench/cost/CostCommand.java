@@ -1,8 +1,8 @@
 package io.kvasir.bench.cost;
 
 import io.kvasir.archive.json.JsonItems;
-import io.kvasir.cli.local.FolderContent;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.runtime.file.FolderContent;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -1,7 +1,7 @@
 package io.kvasir.bench.servers;
 
-import io.kvasir.cli.local.LocalCluster;
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.ServerProcess.Role;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -4,7 +4,7 @@ import io.kvasir.bench.store.DynamoDbHttpStore;
 import io.kvasir.bench.store.DynamoDbStore;
 import io.kvasir.bench.store.HttpEndpoint;
 import io.kvasir.bench.store.Store;
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.ServerProcess.Role;
 import java.util.List;
 import java.util.function.Function;
 

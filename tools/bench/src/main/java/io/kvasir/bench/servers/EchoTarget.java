@@ -3,7 +3,7 @@ package io.kvasir.bench.servers;
 import io.kvasir.bench.process.ChildProcess;
 import io.kvasir.bench.store.EchoStore;
 import io.kvasir.bench.store.Store;
-import io.kvasir.cli.local.TrialJvm;
+import io.kvasir.launcher.TrialJvm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

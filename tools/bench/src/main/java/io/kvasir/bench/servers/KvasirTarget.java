@@ -2,7 +2,7 @@ package io.kvasir.bench.servers;
 
 import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.ServerProcess.Role;
 import java.util.List;
 
 /// Kvasir's native protocol, either through a router or with client-side routing.

@@ -1,7 +1,7 @@
 package io.kvasir.bench.servers;
 
-import io.kvasir.cli.local.Build;
-import io.kvasir.cli.local.ServerProcess.Role;
+import io.kvasir.launcher.Build;
+import io.kvasir.launcher.ServerProcess.Role;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

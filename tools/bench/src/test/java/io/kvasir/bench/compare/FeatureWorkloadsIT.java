@@ -3,8 +3,8 @@ package io.kvasir.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.bench.workload.Workload;
-import io.kvasir.cli.dev.RunningCluster;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.launcher.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,0 +1,38 @@
+package io.kvasir.chaos.demo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvasir.cli.Kvasir;
+import io.kvasir.cli.terminal.Screen;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.lang.reflect.Method;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+class DemoSubcommandTest {
+    private static final PrintStream NOWHERE =
+            new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
+    private static final CommandLine KVASIR = Kvasir.commandLine(Screen.plain(NOWHERE, NOWHERE));
+
+    @ParameterizedTest
+    @ValueSource(strings = {"demo", "tour"})
+    void standardAndReleasedNamesRunTheSameCommand(String name) {
+        CommandLine parsed =
+                KVASIR.parseArgs(name, "import", "--records", "5").asCommandLineList().getLast();
+
+        assertThat(parsed.getCommandSpec().userObject())
+                .isInstanceOfSatisfying(
+                        Method.class, found -> assertThat(found.getName()).isEqualTo("runImport"));
+    }
+
+    @Test
+    void isListedAmongTheBuiltInCommands() {
+        assertThat(KVASIR.getSubcommands().keySet())
+                .containsSequence("export", "demo", "tour", "rehearse")
+                .containsSubsequence("help", "verify");
+    }
+}

@@ -1,0 +1,80 @@
+package io.kvasir.cli.trigger;
+
+import io.kvasir.client.ItemChange;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.TableDescription;
+import io.kvasir.client.TakenChange;
+import io.kvasir.client.TakenChanges;
+import io.kvasir.engines.trigger.EventFormat;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.ChangeStream;
+import io.kvasir.router.dynamodb.operation.TableArn;
+import io.kvasir.router.dynamodb.operation.stream.StreamRecords;
+import io.kvasir.routing.request.EncodedItem;
+import io.kvasir.routing.stream.Change;
+import io.kvasir.routing.stream.SequenceNumbers;
+import java.util.List;
+import java.util.Optional;
+
+/// An encoder of a table's changes as AWS Lambda events, with the records of the DynamoDB endpoint.
+final class LambdaEvents {
+    private final KvasirClient client;
+    private final TableArn arns;
+
+    private volatile TableDescription table;
+
+    LambdaEvents(KvasirClient client, TableDescription table, String region) {
+        this.client = client;
+        this.table = table;
+        this.arns = new TableArn(region, TableArn.DEFAULT.account());
+    }
+
+    EventFormat formatOf(TakenChanges batch) {
+        return new Shard(
+                new StreamRecords(
+                        table.name(), table.id(), stream(batch.stream()), batch.shardId(), arns));
+    }
+
+    private record Shard(StreamRecords records) implements EventFormat {
+        @Override
+        public byte[] event(List<TakenChange> changes) {
+            return records.event(changes.stream().map(LambdaEvents::asRecorded).toList());
+        }
+
+        @Override
+        public String id(TakenChange change) {
+            return records.id(asRecorded(change));
+        }
+    }
+
+    /// Re-enabling creates a new stream, so the cached table description may be outdated.
+    private ChangeStream stream(int number) {
+        return find(number)
+                .or(() -> {
+                    table = client.describeTable(table.name());
+                    return find(number);
+                })
+                .orElseThrow(() ->
+                        new InvalidArgumentException(
+                                "table "
+                                        + table.name()
+                                        + " has no stream "
+                                        + number
+                                        + " any more"));
+    }
+
+    private Optional<ChangeStream> find(int number) {
+        return table.streams().stream().filter(stream -> stream.number() == number).findFirst();
+    }
+
+    private static Change asRecorded(TakenChange taken) {
+        ItemChange change = taken.change();
+        return new Change(
+                SequenceNumbers.position(taken.sequenceNumber()).orElseThrow(),
+                Change.Kind.valueOf(change.kind().name()),
+                change.expired(),
+                EncodedItem.of(change.key()),
+                change.oldItem().map(EncodedItem::of),
+                change.newItem().map(EncodedItem::of));
+    }
+}
