@@ -1,30 +1,31 @@
 package io.kvasir.embedded;
 
+import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.control.app.ControlPlane;
 import io.kvasir.control.app.ControlPlaneConfig;
+import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.node.app.NodeConfig;
 import io.kvasir.node.app.StorageNode;
 import io.kvasir.node.store.rocksdb.NativeLibrary;
 import io.kvasir.router.app.Router;
 import io.kvasir.router.app.RouterConfig;
+import io.kvasir.runtime.file.FolderContent;
 import io.kvasir.runtime.lifecycle.Closing;
+import io.kvasir.runtime.lifecycle.Polling;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /// A cluster of one control plane, one storage node and one router in this process. Its data is in
 /// a temporary directory, which is deleted on [#close] or when the JVM exits.
@@ -38,8 +39,6 @@ public final class EphemeralCluster implements AutoCloseable {
     /// A change can take twice the lag, and an index that is 10 s behind throttles its table.
     public static final Duration INDEX_LAG_MAX = Duration.ofSeconds(5);
 
-    private static final String LOOPBACK = "127.0.0.1";
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Executor OWN_THREAD =
             task -> Thread.ofPlatform().name("kvasir-start").start(task);
@@ -60,7 +59,7 @@ public final class EphemeralCluster implements AutoCloseable {
     public static final class Builder {
         private final Map<String, String> router =
                 new HashMap<>(Map.of("strong-index-reads", "true"));
-        private String host = LOOPBACK;
+        private String host = TrialSettings.LOOPBACK;
         private boolean consoleData;
         private Duration indexLag = Duration.ZERO;
 
@@ -154,10 +153,10 @@ public final class EphemeralCluster implements AutoCloseable {
     /// and the router therefore start after the control plane, whose address they need.
     private EphemeralCluster(Builder options, Lifetime lifetime) throws IOException {
         this.lifetime = lifetime;
-        this.host = options.host.equals("0.0.0.0") ? LOOPBACK : options.host;
+        this.host = TrialSettings.reachable(options.host);
         Closing parts = lifetime.parts;
-        Path directory = Files.createTempDirectory("kvasir-ephemeral-");
-        parts.add(() -> delete(directory));
+        Path directory = FolderContent.newFolder(null, "kvasir-ephemeral");
+        parts.add(() -> FolderContent.delete(directory));
         this.archive = directory.resolve("archive");
         CompletableFuture<Void> library =
                 CompletableFuture.runAsync(NativeLibrary::load, OWN_THREAD);
@@ -204,24 +203,23 @@ public final class EphemeralCluster implements AutoCloseable {
 
     /// Startup and most table changes take a few heartbeats, so their interval is short.
     private static NodeConfig node(Path directory, ControlPlane control) {
-        return NodeConfig.from(
-                settings(
+        Map<String, String> values =
+                new HashMap<>(
                         Map.of(
                                 "data", directory.resolve("node").toString(),
                                 "storage-port", "0",
                                 "raft-port", "0",
                                 "http-port", "0",
                                 "control-planes", control.grpcAddress(),
-                                "heartbeat", "100ms",
-                                "block-cache", "96MB",
-                                "write-buffer", "48MB")));
+                                "heartbeat", "100ms"));
+        TrialSettings.limitMemory(values);
+        return NodeConfig.from(settings(values));
     }
 
     private static RouterConfig router(Builder options, ControlPlane control, Path archive) {
         Map<String, String> values = new HashMap<>(options.router);
         values.put("host", options.host);
-        // Commas separate the entries of the setting.
-        values.putIfAbsent("archives", "local=" + archive.toUri().toString().replace(",", "%2C"));
+        values.putIfAbsent("archives", "local=" + ArchiveLocation.of(archive));
         values.put("control-planes", control.grpcAddress());
         return RouterConfig.from(settings(values));
     }
@@ -239,34 +237,19 @@ public final class EphemeralCluster implements AutoCloseable {
     }
 
     private static void awaitReady(Router router, StorageNode node) {
-        long start = System.nanoTime();
-        while (router.notReady().isPresent() || !leadsPartition(node)) {
-            if (System.nanoTime() - start > READY_TIMEOUT.toNanos()) {
-                throw new IllegalStateException(
-                        "the cluster is not ready after %d s: %s"
-                                .formatted(
-                                        READY_TIMEOUT.toSeconds(),
-                                        router.notReady().orElse("its partition has no leader")));
-            }
-            try {
-                Thread.sleep(POLL);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while the cluster was starting", e);
-            }
+        Duration timeout = TrialSettings.READY_TIMEOUT;
+        if (!Polling.until(
+                () -> router.notReady().isEmpty() && leadsPartition(node), POLL, timeout)) {
+            throw new IllegalStateException(
+                    "the cluster is not ready after %d s: %s"
+                            .formatted(
+                                    timeout.toSeconds(),
+                                    router.notReady().orElse("its partition has no leader")));
         }
     }
 
     private static boolean leadsPartition(StorageNode node) {
         return node.replicas().all().stream().anyMatch(replica -> replica.leadership().ready());
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 
     /// The `host:port` of the gRPC API.

@@ -1,24 +1,23 @@
 package io.kvasir.launcher;
 
+import static io.kvasir.launcher.SettingsFile.quoted;
+
 import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.file.FolderContent;
 import io.kvasir.runtime.port.LoopbackPorts;
-import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -69,30 +68,17 @@ public final class LocalCluster {
     }
 
     private static void writeSettings(Path folder, SequencedMap<String, String> settings) {
-        StringBuilder yaml = new StringBuilder();
-        settings.forEach((key, value) -> yaml.append(key).append(": ").append(value).append('\n'));
         // A router stores only its cached partition map.
         boolean stateless = folder.getFileName().toString().startsWith(Role.ROUTER.command());
-        yaml.append(stateless ? "map-cache: " : "data: ")
-                .append(quoted(folder.resolve(ServerProcess.DATA).toString()))
-                .append('\n');
-        try {
-            Files.createDirectories(folder);
-            Files.writeString(
-                    folder.resolve(ServerProcess.SETTINGS), yaml, StandardOpenOption.CREATE_NEW);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /// Quotes for YAML, since a path may contain any character.
-    static String quoted(String text) {
-        return "'" + text.replace("'", "''") + "'";
+        settings.put(
+                stateless ? "map-cache" : "data",
+                quoted(folder.resolve(ServerProcess.DATA).toString()));
+        SettingsFile.in(folder).create(settings);
     }
 
     private static List<String> names(Path folder, Role role) {
         try (Stream<Path> entries = Files.list(folder)) {
-            return entries.filter(entry -> Files.exists(entry.resolve(ServerProcess.SETTINGS)))
+            return entries.filter(entry -> Files.exists(SettingsFile.in(entry).path()))
                     .map(entry -> entry.getFileName().toString())
                     .filter(name -> name.startsWith(role.command() + "-"))
                     .sorted()
@@ -150,7 +136,7 @@ public final class LocalCluster {
     /// @throws InvalidArgumentException if one is running with another
     public void useArchive(String location) {
         for (ServerProcess router : servers(Role.ROUTER)) {
-            if (!configured(router, ARCHIVES).equals("local=" + location)) {
+            if (!router.settingsFile().find(ARCHIVES).equals(Optional.of("local=" + location))) {
                 if (router.isRunning()) {
                     throw new InvalidArgumentException(
                             router.name() + " is running with another archive; stop it first");
@@ -162,13 +148,8 @@ public final class LocalCluster {
 
     public void setUnlessPresent(Role role, String key, String value) {
         servers(role).stream()
-                .filter(server -> configured(server, key).isEmpty())
+                .filter(server -> server.settingsFile().find(key).isEmpty())
                 .forEach(server -> server.change(key, value));
-    }
-
-    /// Parses the file, because a user may have edited it.
-    private static String configured(ServerProcess server, String key) {
-        return Settings.load(Optional.of(server.settings()), Map.of(), Map.of()).text(key, "");
     }
 
     /// Sets the first router's ports for its next start; 0 keeps a port.

@@ -1,5 +1,6 @@
 package io.kvasir.launcher;
 
+import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
@@ -20,7 +21,7 @@ public record LocalLayout(
         int grpcPort,
         int httpPort,
         int dynamodbPort) {
-    public static final String HOST = "127.0.0.1";
+    public static final String HOST = TrialSettings.LOOPBACK;
     private static final int SERVERS_MAX = 32;
 
     public LocalLayout {
@@ -87,9 +88,7 @@ public record LocalLayout(
         settings.put("raft-port", Integer.toString(ports.next()));
         settings.put("http-port", Integer.toString(ports.next()));
         settings.put("control-planes", control);
-        // Small caches, because all servers share one machine.
-        settings.put("block-cache", "96MB");
-        settings.put("write-buffer", "48MB");
+        TrialSettings.limitMemory(settings);
         return settings;
     }
 

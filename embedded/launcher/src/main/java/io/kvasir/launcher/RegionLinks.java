@@ -3,6 +3,7 @@ package io.kvasir.launcher;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.lifecycle.Closing;
+import io.kvasir.runtime.lifecycle.Polling;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
@@ -43,7 +44,7 @@ public final class RegionLinks {
     private final Path folder;
     private final Path desired;
     private final Path applied;
-    private final Path pid;
+    private final BackgroundProcess process;
 
     /// One proxy.
     ///
@@ -102,7 +103,7 @@ public final class RegionLinks {
         folder = root.toAbsolutePath().normalize().resolve(DIRECTORY);
         desired = folder.resolve("desired");
         applied = folder.resolve("applied");
-        pid = folder.resolve("pid");
+        process = new BackgroundProcess("the process that serves " + folder, folder);
     }
 
     /// Links the regions, and configures their routers for the next start. Existing links are
@@ -136,7 +137,7 @@ public final class RegionLinks {
             Path file = Files.write(created.folder.resolve(from + ".yaml"), peers);
             for (ServerProcess router : region.getValue().servers(Role.ROUTER)) {
                 router.change("dynamodb-region", from);
-                router.change("regions", LocalCluster.quoted(file.toString()));
+                router.change("regions", file);
             }
         }
         write(created.desired, links);
@@ -214,8 +215,8 @@ public final class RegionLinks {
                 proxies.put(link.port(), parts.add(open(link)));
             }
             apply(proxies);
-            ProcessIdentity.running(ProcessHandle.current().pid()).orElseThrow().write(pid);
-            parts.add(() -> Files.deleteIfExists(pid));
+            process.register(ProcessHandle.current().pid());
+            parts.add(() -> Files.deleteIfExists(process.pidFile()));
             var _ =
                     parts.add(
                                     Executors.newSingleThreadScheduledExecutor(
@@ -266,13 +267,11 @@ public final class RegionLinks {
 
     /// The ID of the process that serves the links.
     public Optional<Long> server() {
-        return ProcessIdentity.read(pid)
-                .filter(ProcessIdentity::isRunning)
-                .map(ProcessIdentity::pid);
+        return process.pid();
     }
 
     public Path log() {
-        return folder.resolve("log");
+        return process.log();
     }
 
     /// Serves the links in a process that outlives this one, unless they are served already.
@@ -284,26 +283,20 @@ public final class RegionLinks {
         options.add("-XX:TieredStopAtLevel=1");
         List<String> command = new ArrayList<>(Build.present().command(options));
         command.addAll(List.of(Build.MAIN_CLASS, "link", "serve", "--dir=" + folder.getParent()));
-        Process process = ServerProcess.detached(command, log()).start();
-        await(() -> server().isPresent() || !process.isAlive());
+        Process child = process.builder(command).start();
+        await(() -> server().isPresent() || !child.isAlive());
         if (server().isEmpty()) {
             throw new IOException("the links between the regions did not start; see " + log());
         }
     }
 
     public void stopServer() {
-        server().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
-        await(() -> server().isEmpty());
+        process.kill();
     }
 
     private void await(BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-                throw new IllegalStateException(
-                        "the process that serves " + folder + " does not respond");
-            }
-            ServerProcess.sleep();
+        if (!Polling.until(condition, BackgroundProcess.POLL_INTERVAL, TIMEOUT)) {
+            throw new IllegalStateException(process.name() + " does not respond");
         }
     }
 

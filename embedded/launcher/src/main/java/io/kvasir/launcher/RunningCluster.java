@@ -1,26 +1,23 @@
 package io.kvasir.launcher;
 
+import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.launcher.ServerProcess.Role;
+import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The servers of a local cluster, running in this process. They are closed in reverse start order.
 public final class RunningCluster implements AutoCloseable {
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
     private static final int NODES = 3;
 
     private final LocalCluster cluster;
-    private final Deque<AutoCloseable> running = new ArrayDeque<>();
+    private final Closing running = new Closing();
 
     private RunningCluster(LocalCluster cluster) {
         this.cluster = cluster;
@@ -45,7 +42,7 @@ public final class RunningCluster implements AutoCloseable {
         cluster.servers().forEach(configure);
         RunningCluster started = start(cluster, lock);
         try {
-            cluster.servers().forEach(server -> server.awaitServing(READY_TIMEOUT));
+            cluster.servers().forEach(server -> server.awaitServing(TrialSettings.READY_TIMEOUT));
             return started;
         } catch (RuntimeException e) {
             started.close();
@@ -87,10 +84,10 @@ public final class RunningCluster implements AutoCloseable {
             Map<Role, Map<String, String>> flags)
             throws IOException {
         RunningCluster started = new RunningCluster(cluster);
-        started.running.push(lock);
+        started.running.add(lock);
         try {
             for (ServerProcess server : cluster.servers()) {
-                started.running.push(
+                started.running.add(
                         start(server, node, flags.getOrDefault(server.role(), Map.of())));
             }
             return started;
@@ -102,8 +99,7 @@ public final class RunningCluster implements AutoCloseable {
 
     private static AutoCloseable start(
             ServerProcess server, Server<?> node, Map<String, String> flags) throws IOException {
-        // The environment is ignored: a variable would apply to all servers.
-        Settings settings = Settings.load(Optional.of(server.settings()), Map.of(), flags);
+        Settings settings = server.settingsFile().load(flags);
         return switch (server.role()) {
             case CONTROL_PLANE -> Server.CONTROL_PLANE.startWith(settings);
             case NODE -> node.startWith(settings);
@@ -112,15 +108,7 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        while (!running.isEmpty()) {
-            try {
-                running.pop().close();
-            } catch (IOException | RuntimeException e) {
-                throw e;
-            } catch (Exception e) {
-                throw new IOException("failed to stop a server: " + e.getMessage(), e);
-            }
-        }
+    public void close() {
+        running.close();
     }
 }

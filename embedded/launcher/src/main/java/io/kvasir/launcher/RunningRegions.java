@@ -1,12 +1,12 @@
 package io.kvasir.launcher;
 
+import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 
 /// The clusters of [LocalRegions] and the links between them, running in this process.
 public final class RunningRegions implements AutoCloseable {
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
     private final RegionLinks links;
     private final Map<String, RunningCluster> clusters = new HashMap<>();
@@ -65,7 +64,7 @@ public final class RunningRegions implements AutoCloseable {
                         region.getKey(),
                         started.parts.add(RunningCluster.start(cluster, own, node, flags)));
             }
-            regions.servers().forEach(server -> server.awaitServing(READY_TIMEOUT));
+            regions.servers().forEach(server -> server.awaitServing(TrialSettings.READY_TIMEOUT));
             return started;
         } catch (IOException | RuntimeException e) {
             started.close();

@@ -1,22 +1,19 @@
 package io.kvasir.launcher;
 
+import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.lifecycle.Polling;
 import io.kvasir.runtime.port.LoopbackPorts;
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /// One server of a local cluster: a directory with its settings, data, log and PID file, and its
 /// process, if it is running.
@@ -47,23 +44,16 @@ public final class ServerProcess {
         }
     }
 
-    static final String SETTINGS = "settings.yaml";
-    private static final String ALL_ADDRESSES = "0.0.0.0";
-    private static final String PID = "pid";
-    private static final String LOG = "log";
     static final String DATA = "data";
     private static final String READY = "/readyz";
     private static final String READY_REPLICAS = "/readyz/replicas";
-    private static final long POLL_MILLIS = 20;
-    private static final long TLS_POLL_MILLIS = 250;
-    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final int LOG_TAIL_CHARS = 2000;
-    private static final int PROBE_MILLIS = 2000;
-    private static final int METRICS_MILLIS = 20_000;
 
     private final String name;
     private final Role role;
     private final Path folder;
+    private final SettingsFile settings;
+    private final BackgroundProcess process;
     private volatile Launch launch = Launch.PLAIN;
 
     /// Whether this object started the process and has not stopped or killed it since.
@@ -73,6 +63,8 @@ public final class ServerProcess {
         this.name = name;
         this.role = role;
         this.folder = folder;
+        this.settings = SettingsFile.in(folder);
+        this.process = new BackgroundProcess(name, folder);
     }
 
     public String name() {
@@ -94,13 +86,15 @@ public final class ServerProcess {
 
     /// The address at which this machine reaches the server.
     public String host() {
-        return settingIn(settings(), "host")
-                .filter(host -> !host.equals(ALL_ADDRESSES))
-                .orElse(LocalLayout.HOST);
+        return settings.find("host").map(TrialSettings::reachable).orElse(LocalLayout.HOST);
     }
 
     public Path settings() {
-        return folder.resolve(SETTINGS);
+        return settings.path();
+    }
+
+    SettingsFile settingsFile() {
+        return settings;
     }
 
     public Path data() {
@@ -108,35 +102,19 @@ public final class ServerProcess {
     }
 
     public Path log() {
-        return folder.resolve(LOG);
+        return process.log();
     }
 
     /// A value from the settings file.
     ///
     /// @throws IllegalStateException if the file has no such key
     public String setting(String key) {
-        return settingIn(settings(), key)
-                .orElseThrow(
-                        () -> new IllegalStateException(settings() + " has no setting " + key));
-    }
-
-    private static Optional<String> settingIn(Path settings, String key) {
-        String prefix = key + ": ";
-        try {
-            return Files.readAllLines(settings).stream()
-                    .filter(line -> line.startsWith(prefix))
-                    .map(line -> line.substring(prefix.length()))
-                    .findFirst();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return settings.get(key);
     }
 
     /// The PID; empty if the server is not running.
     public Optional<Long> pid() {
-        return ProcessIdentity.read(folder.resolve(PID))
-                .filter(ProcessIdentity::isRunning)
-                .map(ProcessIdentity::pid);
+        return process.pid();
     }
 
     public boolean isRunning() {
@@ -160,13 +138,10 @@ public final class ServerProcess {
         }
         try {
             Launch around = launch;
-            long number =
+            process.register(
                     around.starter().isPresent()
                             ? around.starter().get().start(this, program())
-                            : startChild();
-            ProcessIdentity.running(number)
-                    .orElseThrow(() -> new IllegalStateException(name + " exited immediately"))
-                    .write(folder.resolve(PID));
+                            : startChild());
             started = true;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + name + ": " + e.getMessage(), e);
@@ -177,7 +152,7 @@ public final class ServerProcess {
         List<String> command = new ArrayList<>(launch.prefix());
         command.addAll(launch.build().command(javaOptions()));
         command.addAll(arguments());
-        ProcessBuilder builder = detached(command, log());
+        ProcessBuilder builder = process.builder(command);
         // Settings come from the file: an inherited variable would apply to all servers.
         builder.environment()
                 .keySet()
@@ -209,44 +184,10 @@ public final class ServerProcess {
         return List.of(Build.MAIN_CLASS, role.command(), "--config", settings().toString());
     }
 
-    static ProcessBuilder detached(List<String> program, Path log) {
-        List<String> command = new ArrayList<>();
-        // A separate session shields the server from the terminal's Ctrl-C and hang-up.
-        Path setsid = Path.of("/usr/bin/setsid");
-        if (Files.isExecutable(setsid)) {
-            command.add(setsid.toString());
-        }
-        command.addAll(program);
-        return new ProcessBuilder(command)
-                .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    }
-
     /// Why the server is not ready: its own reason, or that it does not respond. Empty if it is
     /// ready.
     public Optional<String> notReady() {
-        return notReady(READY);
-    }
-
-    private Optional<String> notReady(String path) {
-        try {
-            HttpURLConnection connection = connection(path, PROBE_MILLIS);
-            if (connection.getResponseCode() == HttpURLConnection.HTTP_OK) {
-                return Optional.empty();
-            }
-            try (InputStream reason = connection.getErrorStream()) {
-                return Optional.of(
-                        reason == null
-                                ? "HTTP " + connection.getResponseCode()
-                                : new String(reason.readAllBytes(), StandardCharsets.UTF_8)
-                                        .strip());
-            }
-        } catch (SSLException e) {
-            return Optional.of("TLS failed: " + e.getMessage());
-        } catch (IOException e) {
-            return Optional.of("does not answer");
-        }
+        return admin().notReady(READY);
     }
 
     /// Reads a metric from `/metrics`, summed over all its label sets.
@@ -255,18 +196,8 @@ public final class ServerProcess {
     /// @throws IllegalStateException if the server has no such metric
     /// @throws UncheckedIOException if the server does not respond
     public double metric(String metric) {
-        try (InputStream text = connection("/metrics", METRICS_MILLIS).getInputStream()) {
-            return new String(text.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith(metric + "{") || line.startsWith(metric + " "))
-                    .mapToDouble(
-                            line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                    .reduce(Double::sum)
-                    .orElseThrow(
-                            () -> new IllegalStateException(name + " has no metric " + metric));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return admin().metric(metric)
+                .orElseThrow(() -> new IllegalStateException(name + " has no metric " + metric));
     }
 
     /// The URL of a router's DynamoDB endpoint.
@@ -275,7 +206,7 @@ public final class ServerProcess {
     }
 
     public URI url(String portSetting, String modeSetting) {
-        boolean secure = settingIn(settings(), modeSetting).orElse("").matches("\\W*require\\b.*");
+        boolean secure = settings.find(modeSetting).equals(Optional.of("require"));
         return URI.create((secure ? "https://" : "http://") + host() + ":" + setting(portSetting));
     }
 
@@ -291,15 +222,8 @@ public final class ServerProcess {
         }
     }
 
-    private HttpURLConnection connection(String path, int timeoutMillis) throws IOException {
-        URI address = url("http-port", "http-tls").resolve(path);
-        HttpURLConnection connection =
-                address.getScheme().equals("https")
-                        ? AdminConnections.secure(address, settings())
-                        : (HttpURLConnection) address.toURL().openConnection();
-        connection.setConnectTimeout(timeoutMillis);
-        connection.setReadTimeout(timeoutMillis);
-        return connection;
+    private AdminPort admin() {
+        return new AdminPort(url("http-port", "http-tls"), settings);
     }
 
     /// Changes or adds a value in the settings file, for the next start.
@@ -308,20 +232,12 @@ public final class ServerProcess {
     }
 
     public void change(String key, Path file) {
-        change(key, LocalCluster.quoted(file.toAbsolutePath().toString()));
+        change(key, SettingsFile.quoted(file.toAbsolutePath().toString()));
     }
 
     /// @param value empty removes the setting
     public void change(String key, Optional<String> value) {
-        String prefix = key + ": ";
-        try {
-            List<String> lines = new ArrayList<>(Files.readAllLines(settings()));
-            lines.removeIf(line -> line.startsWith(prefix));
-            value.ifPresent(text -> lines.add(prefix + text));
-            Files.write(settings(), lines);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        settings.set(key, value);
     }
 
     /// Changes a port for the next start.
@@ -373,14 +289,14 @@ public final class ServerProcess {
     ///
     /// @throws IllegalStateException on timeout
     public void awaitServing(Duration timeout) {
-        await(READY, timeout, () -> Optional.empty());
+        await(READY, timeout, /* isOwnProcess= */ false);
     }
 
     /// Waits until the server is ready.
     ///
     /// @throws IllegalStateException on timeout, or if its process exits
     public void awaitReady(Duration timeout) {
-        await(READY, timeout, this::ended);
+        await(READY, timeout, /* isOwnProcess= */ true);
     }
 
     /// Waits until another node can safely stop: this node's replicas have caught up, and no
@@ -388,101 +304,57 @@ public final class ServerProcess {
     ///
     /// @throws IllegalStateException on timeout, or if its process exits
     public void awaitReplicas(Duration timeout) {
-        await(READY_REPLICAS, timeout, this::ended);
+        await(READY_REPLICAS, timeout, /* isOwnProcess= */ true);
     }
 
-    private Optional<String> ended() {
-        return isRunning() ? Optional.empty() : Optional.of(name + " has exited; last lines of ");
-    }
-
-    private void await(String path, Duration timeout, Supplier<Optional<String>> fatalError) {
-        long start = System.nanoTime();
-        Optional<String> reason = notReady(path);
-        while (reason.isPresent()) {
-            Optional<String> given = fatalError.get();
-            if (given.isEmpty() && System.nanoTime() - start > timeout.toNanos()) {
-                given =
-                        Optional.of(
-                                name
-                                        + " is not ready after "
-                                        + timeout.toSeconds()
-                                        + " s: "
-                                        + reason.get()
-                                        + "; last lines of ");
-            }
-            if (given.isPresent()) {
-                throw new IllegalStateException(given.get() + log() + ":\n" + logTail());
-            }
-            // Each HTTPS probe costs the starting server a full handshake.
-            sleep(
-                    url("http-port", "http-tls").getScheme().equals("https")
-                            ? TLS_POLL_MILLIS
-                            : POLL_MILLIS);
-            reason = notReady(path);
+    /// @param isOwnProcess whether the exit of this server's process ends the wait
+    private void await(String path, Duration timeout, boolean isOwnProcess) {
+        AdminPort admin = admin();
+        AtomicReference<String> reason = new AtomicReference<>();
+        BooleanSupplier isReady =
+                () -> {
+                    Optional<String> notReady = admin.notReady(path);
+                    if (notReady.isPresent() && isOwnProcess && !isRunning()) {
+                        throw failure("has exited");
+                    }
+                    notReady.ifPresent(reason::set);
+                    return notReady.isEmpty();
+                };
+        if (!Polling.until(isReady, admin.pollInterval(), timeout)) {
+            throw failure("is not ready after " + timeout.toSeconds() + " s: " + reason.get());
         }
+    }
+
+    private IllegalStateException failure(String what) {
+        return new IllegalStateException(
+                name + " " + what + "; last lines of " + log() + ":\n" + logTail());
     }
 
     /// Waits until the process exits by itself, as it does after a fatal error.
     ///
     /// @return false if it is still running after the timeout
     public boolean awaitEnd(Duration timeout) {
-        long start = System.nanoTime();
-        while (isRunning()) {
-            if (System.nanoTime() - start > timeout.toNanos()) {
-                return false;
-            }
-            sleep();
-        }
-        return true;
+        return process.awaitExit(timeout);
     }
 
     /// Sends SIGTERM without waiting.
     public void askToStop() {
         started &= !isRunning();
-        pid().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroy);
+        process.terminate();
     }
 
     /// Sends SIGTERM and waits; kills the process after the timeout.
     public void stop(Duration timeout) {
-        end(false, timeout);
-        end(true, KILL_TIMEOUT);
+        askToStop();
+        if (!process.awaitExit(timeout)) {
+            process.kill();
+        }
     }
 
     /// Sends SIGKILL, so the process cannot flush or log anything, and waits until it is gone.
     public void kill() {
-        end(true, KILL_TIMEOUT);
-    }
-
-    private void end(boolean forcibly, Duration timeout) {
-        Optional<ProcessIdentity> process =
-                ProcessIdentity.read(folder.resolve(PID)).filter(ProcessIdentity::isRunning);
-        if (process.isEmpty()) {
-            return;
-        }
-        started = false;
-        ProcessHandle.of(process.get().pid()).ifPresent(handle -> signal(handle, forcibly));
-        long start = System.nanoTime();
-        while (process.get().isRunning()) {
-            if (System.nanoTime() - start > timeout.toNanos()) {
-                if (forcibly) {
-                    throw new IllegalStateException(
-                            name
-                                    + " (process "
-                                    + process.get().pid()
-                                    + ") is still running after SIGKILL");
-                }
-                return;
-            }
-            sleep();
-        }
-    }
-
-    private static void signal(ProcessHandle handle, boolean forcibly) {
-        if (forcibly) {
-            handle.destroyForcibly();
-        } else {
-            handle.destroy();
-        }
+        started &= !isRunning();
+        process.kill();
     }
 
     /// The tail of the log, for messages about a failed process.
@@ -491,25 +363,6 @@ public final class ServerProcess {
     }
 
     public String logTail(int chars) {
-        try {
-            byte[] all = Files.exists(log()) ? Files.readAllBytes(log()) : new byte[0];
-            String text = new String(all, StandardCharsets.UTF_8);
-            return text.substring(Math.max(0, text.length() - chars));
-        } catch (IOException e) {
-            return "(" + log() + " cannot be read: " + e.getMessage() + ")";
-        }
-    }
-
-    static void sleep() {
-        sleep(POLL_MILLIS);
-    }
-
-    private static void sleep(long millis) {
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
+        return process.logTail(chars);
     }
 }

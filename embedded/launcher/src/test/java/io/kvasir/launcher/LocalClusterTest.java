@@ -9,6 +9,7 @@ import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,39 @@ class LocalClusterTest {
         router.change("grpc-port", "7400");
 
         assertThat(LocalCluster.open(folder).endpoints()).containsExactly("127.0.0.1:7400");
+    }
+
+    @Test
+    void readsAndReplacesSettingsInAnyYamlStyle() throws IOException {
+        ServerProcess router =
+                LocalCluster.create(
+                                folder, LocalLayout.of(1, 1, 1), new LoopbackPorts(new Random(1)))
+                        .server("router-1");
+        Files.writeString(
+                router.settings(),
+                """
+                # Edited by hand.
+                dynamodb-port:   "8001"  # for the SDK
+                archives:
+                  - a=file:one
+                  - b=file:two
+                client-tls: 'require'
+                client-tls-key: key.pem\
+                """);
+
+        assertThat(router.dynamoDb()).hasToString("https://127.0.0.1:8001");
+
+        router.change("archives", "c=file:three");
+        router.change("client-tls", Optional.empty());
+
+        assertThat(router.settings())
+                .hasContent(
+                        """
+                        # Edited by hand.
+                        dynamodb-port:   "8001"  # for the SDK
+                        client-tls-key: key.pem
+                        archives: c=file:three
+                        """);
     }
 
     @Test

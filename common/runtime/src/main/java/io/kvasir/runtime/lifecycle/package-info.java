@@ -1,4 +1,4 @@
-/// Orderly shutdown and fatal exit of a server process.
+/// Waits for startup, orderly shutdown and fatal exit of a server process.
 @NullMarked
 package io.kvasir.runtime.lifecycle;
 

@@ -1,0 +1,96 @@
+package io.kvasir.launcher;
+
+import io.kvasir.runtime.lifecycle.Polling;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// A process that outlives its launcher. Its PID file and log are in a directory, through which any
+/// later command finds it.
+///
+/// @param name for error messages
+record BackgroundProcess(String name, Path directory) {
+    static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+    Path pidFile() {
+        return directory.resolve("pid");
+    }
+
+    Path log() {
+        return directory.resolve("log");
+    }
+
+    /// Prepares a start that appends all output to the log.
+    ProcessBuilder builder(List<String> program) {
+        List<String> command = new ArrayList<>();
+        // A separate session shields the process from the terminal's Ctrl-C and hang-up.
+        if (Files.isExecutable(SETSID)) {
+            command.add(SETSID.toString());
+        }
+        command.addAll(program);
+        return new ProcessBuilder(command)
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+    }
+
+    /// Writes the PID file of a process that has just started.
+    void register(long pid) {
+        ProcessIdentity.running(pid)
+                .orElseThrow(() -> new IllegalStateException(name + " exited immediately"))
+                .write(pidFile());
+    }
+
+    /// Empty if it is not running.
+    Optional<Long> pid() {
+        return running().map(ProcessIdentity::pid);
+    }
+
+    private Optional<ProcessIdentity> running() {
+        return ProcessIdentity.read(pidFile()).filter(ProcessIdentity::isRunning);
+    }
+
+    /// @return false if it is still running after the timeout
+    boolean awaitExit(Duration timeout) {
+        return Polling.until(() -> running().isEmpty(), POLL_INTERVAL, timeout);
+    }
+
+    /// Sends SIGTERM without waiting.
+    void terminate() {
+        pid().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroy);
+    }
+
+    /// Sends SIGKILL and waits until that process is gone, even if another takes its place.
+    void kill() {
+        running()
+                .ifPresent(process -> {
+                    ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroyForcibly);
+                    if (!Polling.until(() -> !process.isRunning(), POLL_INTERVAL, KILL_TIMEOUT)) {
+                        throw new IllegalStateException(
+                                name
+                                        + " (process "
+                                        + process.pid()
+                                        + ") is still running after SIGKILL");
+                    }
+                });
+    }
+
+    String logTail(int chars) {
+        try {
+            byte[] all = Files.exists(log()) ? Files.readAllBytes(log()) : new byte[0];
+            String text = new String(all, StandardCharsets.UTF_8);
+            return text.substring(Math.max(0, text.length() - chars));
+        } catch (IOException e) {
+            return "(" + log() + " cannot be read: " + e.getMessage() + ")";
+        }
+    }
+}
