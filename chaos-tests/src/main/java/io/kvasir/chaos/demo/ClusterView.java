@@ -1,5 +1,6 @@
 package io.kvasir.chaos.demo;
 
+import io.kvasir.chaos.cluster.ReplicaHealth;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.model.key.GlobalKey;
@@ -10,15 +11,17 @@ import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.NodeStatus;
 import io.kvasir.proto.v1.Partition;
 import io.kvasir.proto.v1.PartitionStatus;
-import io.kvasir.proto.v1.ReplicaStatus;
+import io.kvasir.runtime.lifecycle.Polling;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A view of the cluster as its control plane describes it, with methods that wait for a state.
 final class ClusterView {
-    private static final long POLL_MILLIS = 100;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final KvasirClient client;
 
@@ -58,20 +61,17 @@ final class ClusterView {
     /// Waits until every partition has all its replicas, each alive and caught up.
     ///
     /// @throws IllegalStateException on timeout
-    void awaitWhole(int replication, Duration timeout) {
-        await(
-                "every partition is fully replicated",
-                timeout,
-                cluster -> isWhole(cluster, replication));
+    void awaitWhole(Duration timeout) {
+        await("every partition is fully replicated", timeout, ClusterView::isWhole);
     }
 
     /// Waits until the node reports a disk other than `lost` and every partition is fully
     /// replicated. Until the node reports again, the cluster looks unchanged.
-    void awaitRebuilt(String node, String lost, int replication, Duration timeout) {
+    void awaitRebuilt(String node, String lost, Duration timeout) {
         await(
                 node + " is rebuilt",
                 timeout,
-                cluster -> !storage(cluster, node).equals(lost) && isWhole(cluster, replication));
+                cluster -> !storage(cluster, node).equals(lost) && isWhole(cluster));
     }
 
     /// The storage id of a node's disk, as the control plane knows it.
@@ -89,73 +89,31 @@ final class ClusterView {
                         () -> new IllegalStateException("the cluster has no node named " + node));
     }
 
-    static boolean isWhole(DescribeClusterResponse cluster, int replication) {
-        return cluster.getPartitionsCount() > 0
-                && cluster.getNodesList().stream().allMatch(NodeStatus::getAlive)
-                && cluster.getPartitionsList().stream()
-                        .allMatch(partition -> isWhole(cluster, partition, replication));
-    }
-
-    private static boolean isWhole(
-            DescribeClusterResponse cluster, PartitionStatus partition, int replication) {
-        long present =
-                partition.getPartition().getReplicasList().stream()
-                        .filter(replica -> isOnPresentDisk(cluster, replica))
-                        .filter(replica -> isCaughtUp(partition, replica))
-                        .count();
-        return present == replication
-                && partition.getPartition().getReplicasCount() == replication
-                && !partition.getPartition().getLeader().isEmpty();
-    }
-
-    private static boolean isOnPresentDisk(DescribeClusterResponse cluster, String replica) {
-        return cluster.getNodesList().stream()
-                .map(NodeStatus::getNode)
-                .anyMatch(node -> replica.equals(node.getId() + "." + node.getStorageId()));
-    }
-
-    private static boolean isCaughtUp(PartitionStatus partition, String replica) {
-        return !partition.getLaggingList().contains(replica)
-                && partition.getReplicasList().stream()
-                        .filter(status -> status.getReplica().equals(replica))
-                        .anyMatch(status -> isCaughtUp(partition, status));
-    }
-
-    private static boolean isCaughtUp(PartitionStatus partition, ReplicaStatus status) {
-        boolean serves = status.getRole().equals("LEADER") || status.getRole().equals("FOLLOWER");
-        return serves && status.getAppliedIndex() >= partition.getAppliedIndex();
+    private static boolean isWhole(DescribeClusterResponse cluster) {
+        return ReplicaHealth.lacks(cluster, 0).isEmpty();
     }
 
     void await(String what, Duration timeout, Predicate<DescribeClusterResponse> wanted) {
-        long start = System.nanoTime();
-        String last = "";
-        while (System.nanoTime() - start < timeout.toNanos()) {
-            try {
-                DescribeClusterResponse cluster = client.describeCluster();
-                if (wanted.test(cluster)) {
-                    return;
-                }
-                last = cluster.toString();
-            } catch (KvasirException e) {
-                last = String.valueOf(e.getMessage());
-            }
-            sleep();
-        }
-        throw new IllegalStateException(
-                "timed out after "
-                        + timeout.toSeconds()
-                        + " s waiting until "
-                        + what
-                        + "; last state: "
-                        + last);
-    }
-
-    private static void sleep() {
-        try {
-            Thread.sleep(POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
+        AtomicReference<Object> last = new AtomicReference<>();
+        BooleanSupplier isReached =
+                () -> {
+                    try {
+                        DescribeClusterResponse cluster = client.describeCluster();
+                        last.set(cluster);
+                        return wanted.test(cluster);
+                    } catch (KvasirException e) {
+                        last.set(String.valueOf(e.getMessage()));
+                        return false;
+                    }
+                };
+        if (!Polling.until(isReached, POLL_INTERVAL, timeout)) {
+            throw new IllegalStateException(
+                    "timed out after "
+                            + timeout.toSeconds()
+                            + " s waiting until "
+                            + what
+                            + "; last state: "
+                            + last.get());
         }
     }
 }

@@ -130,7 +130,7 @@ final class ElasticDemo {
                 server.awaitReady(TIMEOUT);
             }
         }
-        view.awaitWhole(REPLICATION, TIMEOUT);
+        view.awaitWhole(TIMEOUT);
     }
 
     private List<ServerProcess> laterNodes() {

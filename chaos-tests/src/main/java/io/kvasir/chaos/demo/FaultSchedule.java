@@ -20,7 +20,6 @@ final class FaultSchedule {
     private final LocalCluster cluster;
     private final ClusterView view;
     private final String table;
-    private final int replication;
     private final long records;
     private final WriteClock clock;
     private final List<String> kills = new ArrayList<>();
@@ -29,16 +28,10 @@ final class FaultSchedule {
     private @Nullable CompletableFuture<Void> restart;
 
     FaultSchedule(
-            LocalCluster cluster,
-            ClusterView view,
-            String table,
-            int replication,
-            long records,
-            WriteClock clock) {
+            LocalCluster cluster, ClusterView view, String table, long records, WriteClock clock) {
         this.cluster = cluster;
         this.view = view;
         this.table = table;
-        this.replication = replication;
         this.records = records;
         this.clock = clock;
     }
@@ -58,7 +51,7 @@ final class FaultSchedule {
         } else if (kills.size() == 1 && acknowledged >= records * 2 / 3) {
             clock.pause();
             awaitRestart();
-            view.awaitWhole(replication, READY_TIMEOUT);
+            view.awaitWhole(READY_TIMEOUT);
             String leader =
                     view.leaderOf(table)
                             .orElseThrow(

@@ -33,7 +33,6 @@ import java.util.Optional;
 final class ImportDemo {
     private static final String TABLE = "Packages";
     private static final int NODES = 3;
-    private static final int REPLICATION = 3;
     private static final int CONTROL_PLANES = 3;
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
@@ -108,7 +107,7 @@ final class ImportDemo {
                 () -> {
                     cluster.startAll();
                     cluster.awaitReady(READY_TIMEOUT);
-                    view.awaitWhole(REPLICATION, READY_TIMEOUT);
+                    view.awaitWhole(READY_TIMEOUT);
                 });
         var _ =
                 client.createTable(
@@ -134,8 +133,7 @@ final class ImportDemo {
 
     private List<String> importAll() throws Exception {
         WriteClock clock = new WriteClock();
-        FaultSchedule faults =
-                new FaultSchedule(cluster, view, TABLE, REPLICATION, index.records(), clock);
+        FaultSchedule faults = new FaultSchedule(cluster, view, TABLE, index.records(), clock);
         ImportRun run =
                 new ImportRun(
                         client,
@@ -187,7 +185,7 @@ final class ImportDemo {
                     FolderContent.delete(node.data());
                     node.start();
                     node.awaitReady(READY_TIMEOUT);
-                    view.awaitRebuilt(node.name(), lost, REPLICATION, READY_TIMEOUT);
+                    view.awaitRebuilt(node.name(), lost, READY_TIMEOUT);
                 });
         ServerProcess other = cluster.servers(Role.NODE).getFirst();
         other.kill();
@@ -200,7 +198,7 @@ final class ImportDemo {
                 () -> {
                     other.start();
                     other.awaitReady(READY_TIMEOUT);
-                    view.awaitWhole(REPLICATION, READY_TIMEOUT);
+                    view.awaitWhole(READY_TIMEOUT);
                 });
     }
 

@@ -5,31 +5,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
-import io.kvasir.launcher.LocalCluster;
-import io.kvasir.launcher.LocalLayout;
-import io.kvasir.launcher.Server;
-import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.key.GlobalKey;
-import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
-import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionMap;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.PartitionStatus;
-import io.kvasir.runtime.port.LoopbackPorts;
-import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,40 +32,23 @@ class SplitUnderLoadIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path folder;
-    private final Deque<AutoCloseable> running = new ArrayDeque<>();
-    private LocalCluster cluster;
+    private RunningCluster cluster;
 
     @BeforeEach
     void start() throws IOException {
-        cluster =
-                LocalCluster.create(
-                        folder,
-                        new LocalLayout(1, 3, 1, 3, 0, 0, 0),
-                        new LoopbackPorts(new SecureRandom()));
-        for (ServerProcess server : cluster.servers()) {
-            Settings settings = Settings.load(Optional.of(server.settings()), Map.of(), Map.of());
-            running.push(
-                    switch (server.role()) {
-                        case CONTROL_PLANE -> Server.CONTROL_PLANE.startWith(settings);
-                        case NODE -> Server.NODE.startWith(settings);
-                        case ROUTER -> Server.ROUTER.startWith(settings);
-                    });
-        }
-        cluster.servers().forEach(server -> server.awaitServing(TIMEOUT));
+        cluster = RunningCluster.startNew(folder);
     }
 
     @AfterEach
-    void stop() throws Exception {
-        while (!running.isEmpty()) {
-            running.pop().close();
-        }
+    void stop() {
+        cluster.close();
     }
 
     @Test
     void clientsSeeNoErrorOrWrongResultDuringSplitsAndMerges() {
         try (KvasirClient client =
                 KvasirClient.builder()
-                        .endpoints(cluster.endpoints())
+                        .endpoints(List.of(cluster.endpoint()))
                         .timeout(Duration.ofSeconds(20))
                         .build()) {
             client.createTable(TABLE, KeySchema.of("id", KeyType.S));
@@ -183,10 +154,6 @@ class SplitUnderLoadIT {
 
     /// The partitions that overlap the table.
     private static List<PartitionStatus> holding(DescribeClusterResponse cluster) {
-        int keyspace = cluster.getTables(0).getKeyspace();
-        KeyRange table = GlobalKey.keyspaceRange(new KeyspaceId(keyspace));
-        return cluster.getPartitionsList().stream()
-                .filter(each -> ClusterCodec.fromWire(each.getPartition()).range().overlaps(table))
-                .toList();
+        return ClusterView.partitionsOf(cluster, TABLE).toList();
     }
 }
