@@ -16,6 +16,7 @@
   <modules>
     <module>common/model</module>
     <module>proto</module>
+    <module>common/certificates</module>
     <module>common/runtime</module>
     <module>common/access</module>
     <module>common/ratis-internals</module>
@@ -26,6 +27,7 @@
     <module>common/streams</module>
     <module>common/json</module>
     <module>common/archive</module>
+    <module>common/formats</module>
     <module>common/jobs</module>
     <module>tools/testkit</module>
     <module>node</module>
@@ -33,14 +35,15 @@
     <module>router</module>
     <module>client</module>
     <module>client/bom</module>
+    <module>client/engines</module>
     <module>embedded</module>
+    <module>embedded/launcher</module>
     <module>cli</module>
     <module>chaos-tests</module>
     <module>tools/bench</module>
     <module>tools/migrate</module>
     <module>tools/junit</module>
     <module>tools/kafka-connect</module>
-    <module>tools/certificates</module>
     <module>examples</module>
     <module>tools/sdk-tests</module>
     <module>deploy</module>
@@ -114,13 +117,16 @@
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-streams</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-json</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-archive</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-formats</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-jobs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-control-plane</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-engines</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-embedded</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-launcher</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-chaos-tests</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-bench</artifactId><version>${project.version}</version></dependency>

@@ -1,4 +1,4 @@
-/// Client-side checks that secondary indexes match their tables. Uses only the public client API.
+/// `kvasir index check` and `index violations`: the commands that compare an index with its table.
 @NullMarked
 package io.kvasir.cli.index;
 

@@ -1,6 +1,0 @@
-/// `kvasir demo` (`tour`): demonstrations that check Kvasir's guarantees on a cluster of separate
-/// processes. Starts and stops servers; judges only by what a client can read.
-@NullMarked
-package io.kvasir.cli.tour;
-
-import org.jspecify.annotations.NullMarked;

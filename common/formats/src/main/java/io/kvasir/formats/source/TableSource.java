@@ -1,0 +1,166 @@
+package io.kvasir.formats.source;
+
+import io.kvasir.archive.text.Dialect;
+import io.kvasir.archive.text.RecordSource;
+import io.kvasir.archive.text.SourceRecord;
+import io.kvasir.archive.text.TableRows;
+import io.kvasir.archive.text.TableRows.Cell;
+import io.kvasir.archive.text.TableRows.Row;
+import io.kvasir.archive.text.TextEncoding;
+import io.kvasir.formats.csv.ColumnType;
+import io.kvasir.formats.source.TableLayout.Column;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/// The rows of a delimited text as items.
+final class TableSource implements RecordSource {
+    private final Warnings warnings = new Warnings();
+    private final TableRows rows;
+    private final TableLayout layout;
+    private final CellValues values;
+    private final TextEncoding encoding;
+
+    TableSource(
+            Reader text,
+            TableLayout layout,
+            ImportSource source,
+            CellNumbers numbers,
+            CqlshEscapes escapes,
+            TextEncoding encoding) {
+        this.rows = layout.rows(text);
+        this.layout = layout;
+        this.values = new CellValues(layout, source, numbers, escapes, warnings);
+        this.encoding = encoding;
+        for (Column column : layout.columns()) {
+            if (!column.name().isEmpty() && !column.name().equals(column.header())) {
+                warnings.add(
+                        "columns are renamed",
+                        layout.headerLine(),
+                        () ->
+                                Warnings.shown(column.header())
+                                        + " becomes "
+                                        + Warnings.shown(column.name()));
+            }
+        }
+    }
+
+    @Override
+    public Optional<SourceRecord> next() throws IOException {
+        Optional<Row> row = rows.next();
+        while (row.isPresent() && !layout.isData(row.get())) {
+            row = rows.next();
+        }
+        return row.map(this::record);
+    }
+
+    @Override
+    public List<String> remarks() {
+        return warnings.messages();
+    }
+
+    /// Samples the first rows for problems that would affect every record, and for cqlsh's style of
+    /// escapes.
+    ///
+    /// @throws InvalidArgumentException if a number is ambiguous, or the first row has a value in
+    ///   an unnamed column
+    static void survey(
+            String head,
+            boolean isWhole,
+            TableLayout layout,
+            CellNumbers numbers,
+            CqlshEscapes escapes)
+            throws IOException {
+        TableRows rows = layout.rows(new StringReader(head));
+        boolean first = true;
+        Optional<Row> next = rows.next();
+        for (Optional<Row> row = next; row.isPresent(); row = next) {
+            next = rows.next();
+            if (next.isEmpty() && !isWhole) {
+                break; // The last row may be cut.
+            }
+            if (!layout.isData(row.get()) || row.get().fault().isPresent()) {
+                continue;
+            }
+            if (layout.dialect() == Dialect.CQLSH) {
+                row.get().cells().forEach(escapes::decode);
+            }
+            List<String> cells = row.get().cells().stream().map(Cell::text).toList();
+            for (int i = 0; i < cells.size(); i++) {
+                Column column = layout.column(i);
+                if (first && column.name().isEmpty() && !cells.get(i).isBlank()) {
+                    throw new InvalidArgumentException(
+                            "line " + row.get().line() + ": " + unnamed(layout, i, cells.get(i)));
+                }
+                // A declared column is from an export, whose decimal sign is a point.
+                if (column.type() == ColumnType.N && !column.isDeclared()) {
+                    numbers.survey(column.name(), row.get().line(), cells.get(i));
+                }
+            }
+            first = false;
+        }
+        // A database does not group thousands.
+        if (layout.dialect() == Dialect.CSV) {
+            numbers.requireClearPoints();
+        }
+    }
+
+    private static String unnamed(TableLayout layout, int index, String cell) {
+        return "cell "
+                + (index + 1)
+                + " is "
+                + Warnings.shown(cell)
+                + ", but "
+                + layout.naming()
+                + " names no column there";
+    }
+
+    private SourceRecord record(Row row) {
+        if (row.cells().stream().map(Cell::text).anyMatch(TextEncoding::isUnreadable)) {
+            return new SourceRecord.Bad(row.line(), encoding.unreadable(), "");
+        }
+        if (row.fault().isPresent()) {
+            return bad(row, row.fault().get());
+        }
+        try {
+            return new SourceRecord.Good(row.line(), item(row));
+        } catch (InvalidArgumentException e) {
+            return bad(row, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private SourceRecord bad(Row row, String reason) {
+        return new SourceRecord.Bad(row.line(), reason, row.written(layout.separator()));
+    }
+
+    private Item item(Row row) {
+        List<Cell> cells = row.cells();
+        if (cells.size() < layout.columns().size()) {
+            throw new InvalidArgumentException(
+                    cells.size()
+                            + " cells, but "
+                            + layout.naming()
+                            + " has "
+                            + layout.columns().size());
+        }
+        SequencedMap<String, AttributeValue> attributes = new LinkedHashMap<>();
+        for (int i = 0; i < cells.size(); i++) {
+            Column column = layout.column(i);
+            Cell cell = cells.get(i);
+            if (!column.name().isEmpty()) {
+                values.read(row.line(), column, cell)
+                        .ifPresent(value -> attributes.put(column.name(), value));
+            } else if (!cell.text().isBlank()) {
+                throw new InvalidArgumentException(unnamed(layout, i, cell.text()));
+            }
+        }
+        return new Item(attributes);
+    }
+}

@@ -1,0 +1,368 @@
+package io.kvasir.launcher;
+
+import io.kvasir.embedded.internal.TrialSettings;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.lifecycle.Polling;
+import io.kvasir.runtime.port.LoopbackPorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+
+/// One server of a local cluster: a directory with its settings, data, log and PID file, and its
+/// process, if it is running.
+public final class ServerProcess {
+    /// A server's role, and the command that runs it.
+    public enum Role {
+        CONTROL_PLANE("control-plane"),
+        NODE("node"),
+        ROUTER("router");
+
+        private final String command;
+
+        Role(String command) {
+            this.command = command;
+        }
+
+        public String command() {
+            return command;
+        }
+
+        /// The names of its port settings.
+        List<String> ports() {
+            return switch (this) {
+                case CONTROL_PLANE -> List.of("grpc-port", "raft-port", "http-port");
+                case NODE -> List.of("storage-port", "raft-port", "http-port");
+                case ROUTER -> List.of("grpc-port", "http-port", "dynamodb-port");
+            };
+        }
+    }
+
+    static final String DATA = "data";
+    private static final String READY = "/readyz";
+    private static final String READY_REPLICAS = "/readyz/replicas";
+    private static final int LOG_TAIL_CHARS = 2000;
+
+    private final String name;
+    private final Role role;
+    private final Path folder;
+    private final SettingsFile settings;
+    private final BackgroundProcess process;
+    private volatile Launch launch = Launch.PLAIN;
+
+    /// Whether this object started the process and has not stopped or killed it since.
+    private volatile boolean started;
+
+    ServerProcess(String name, Role role, Path folder) {
+        this.name = name;
+        this.role = role;
+        this.folder = folder;
+        this.settings = SettingsFile.in(folder);
+        this.process = new BackgroundProcess(name, folder);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Role role() {
+        return role;
+    }
+
+    /// Sets the configuration for all later starts through this object.
+    public void launchWith(Launch around) {
+        launch = around;
+    }
+
+    public Launch launch() {
+        return launch;
+    }
+
+    /// The address at which this machine reaches the server.
+    public String host() {
+        return settings.find("host").map(TrialSettings::reachable).orElse(LocalLayout.HOST);
+    }
+
+    public Path settings() {
+        return settings.path();
+    }
+
+    SettingsFile settingsFile() {
+        return settings;
+    }
+
+    public Path data() {
+        return folder.resolve(DATA);
+    }
+
+    public Path log() {
+        return process.log();
+    }
+
+    /// A value from the settings file.
+    ///
+    /// @throws IllegalStateException if the file has no such key
+    public String setting(String key) {
+        return settings.get(key);
+    }
+
+    /// The PID; empty if the server is not running.
+    public Optional<Long> pid() {
+        return process.pid();
+    }
+
+    public boolean isRunning() {
+        return pid().isPresent();
+    }
+
+    /// Whether this object started the process, and it exited without being stopped or killed here.
+    public boolean hasEndedByItself() {
+        return started && !isRunning();
+    }
+
+    /// Marks an exit that has already happened as expected.
+    public void excuse() {
+        started &= isRunning();
+    }
+
+    /// Starts the process, which outlives this one. Does nothing if it is already running.
+    public void start() {
+        if (isRunning()) {
+            return;
+        }
+        try {
+            Launch around = launch;
+            process.register(
+                    around.starter().isPresent()
+                            ? around.starter().get().start(this, program())
+                            : startChild());
+            started = true;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot start " + name + ": " + e.getMessage(), e);
+        }
+    }
+
+    private long startChild() throws IOException {
+        List<String> command = new ArrayList<>(launch.prefix());
+        command.addAll(launch.build().command(javaOptions()));
+        command.addAll(arguments());
+        ProcessBuilder builder = process.builder(command);
+        // Settings come from the file: an inherited variable would apply to all servers.
+        builder.environment()
+                .keySet()
+                .removeIf(name -> name.startsWith("KVASIR_") && !name.startsWith("KVASIR_LOG_"));
+        builder.environment().putAll(launch.environment());
+        return builder.start().pid();
+    }
+
+    private Starter.Program program() {
+        return new Starter.Program(javaOptions(), arguments(), launch.environment());
+    }
+
+    private List<String> javaOptions() {
+        List<String> options = new ArrayList<>(TrialJvm.options());
+        if (role == Role.CONTROL_PLANE) {
+            // It is mostly idle, so C2 compilation would take more CPU from the others than it
+            // saves.
+            options.add("-XX:TieredStopAtLevel=1");
+        }
+        options.addAll(launch.javaOptions());
+        String more = System.getenv().getOrDefault("KVASIR_JAVA_OPTS", "");
+        if (!more.isBlank()) {
+            options.addAll(List.of(more.strip().split("\\s+", -1)));
+        }
+        return options;
+    }
+
+    private List<String> arguments() {
+        return List.of(Build.MAIN_CLASS, role.command(), "--config", settings().toString());
+    }
+
+    /// Why the server is not ready: its own reason, or that it does not respond. Empty if it is
+    /// ready.
+    public Optional<String> notReady() {
+        return admin().notReady(READY);
+    }
+
+    /// Reads a metric from `/metrics`, summed over all its label sets.
+    ///
+    /// @param metric the name as exported
+    /// @throws IllegalStateException if the server has no such metric
+    /// @throws UncheckedIOException if the server does not respond
+    public double metric(String metric) {
+        return admin().metric(metric)
+                .orElseThrow(() -> new IllegalStateException(name + " has no metric " + metric));
+    }
+
+    /// The URL of a router's DynamoDB endpoint.
+    public URI dynamoDb() {
+        return url("dynamodb-port", "client-tls");
+    }
+
+    public URI url(String portSetting, String modeSetting) {
+        boolean secure = settings.find(modeSetting).equals(Optional.of("require"));
+        return URI.create((secure ? "https://" : "http://") + host() + ":" + setting(portSetting));
+    }
+
+    /// Requires TLS on all ports from the next start.
+    public void requireTls(Path certificate, Path key, Path authority) {
+        change("tls-certificate", certificate);
+        change("tls-key", key);
+        change("tls-authority", authority);
+        change("tls", "require");
+        change("http-tls", "require");
+        if (role == Role.ROUTER) {
+            change("client-tls", "require");
+        }
+    }
+
+    private AdminPort admin() {
+        return new AdminPort(url("http-port", "http-tls"), settings);
+    }
+
+    /// Changes or adds a value in the settings file, for the next start.
+    public void change(String key, String value) {
+        change(key, Optional.of(value));
+    }
+
+    public void change(String key, Path file) {
+        change(key, SettingsFile.quoted(file.toAbsolutePath().toString()));
+    }
+
+    /// @param value empty removes the setting
+    public void change(String key, Optional<String> value) {
+        settings.set(key, value);
+    }
+
+    /// Changes a port for the next start.
+    ///
+    /// @param setting such as `grpc-port`
+    /// @param port 0 keeps the current one
+    /// @throws InvalidArgumentException if the server is running with another port
+    public void listenOn(String setting, int port) {
+        String wanted = Integer.toString(port);
+        if (port == 0 || setting(setting).equals(wanted)) {
+            return;
+        }
+        if (isRunning()) {
+            throw new InvalidArgumentException(
+                    name
+                            + " is running with "
+                            + setting
+                            + " "
+                            + setting(setting)
+                            + "; stop it first");
+        }
+        change(setting, wanted);
+    }
+
+    /// @throws InvalidArgumentException if the server is stopped and another process listens on one
+    ///   of its ports
+    public void requireFreePorts() {
+        if (isRunning()) {
+            return;
+        }
+        for (String setting : role.ports()) {
+            int port = Integer.parseInt(setting(setting));
+            if (!LoopbackPorts.isFree(port)) {
+                throw new InvalidArgumentException(
+                        "port "
+                                + port
+                                + ", the "
+                                + setting
+                                + " of "
+                                + name
+                                + ", is in use by another process; stop that process, or"
+                                + " choose another port "
+                                + (role == Role.ROUTER ? "with --" + setting : "in " + settings()));
+            }
+        }
+    }
+
+    /// Waits until the server is ready, whichever process hosts it.
+    ///
+    /// @throws IllegalStateException on timeout
+    public void awaitServing(Duration timeout) {
+        await(READY, timeout, /* isOwnProcess= */ false);
+    }
+
+    /// Waits until the server is ready.
+    ///
+    /// @throws IllegalStateException on timeout, or if its process exits
+    public void awaitReady(Duration timeout) {
+        await(READY, timeout, /* isOwnProcess= */ true);
+    }
+
+    /// Waits until another node can safely stop: this node's replicas have caught up, and no
+    /// partition is under-replicated.
+    ///
+    /// @throws IllegalStateException on timeout, or if its process exits
+    public void awaitReplicas(Duration timeout) {
+        await(READY_REPLICAS, timeout, /* isOwnProcess= */ true);
+    }
+
+    /// @param isOwnProcess whether the exit of this server's process ends the wait
+    private void await(String path, Duration timeout, boolean isOwnProcess) {
+        AdminPort admin = admin();
+        AtomicReference<String> reason = new AtomicReference<>();
+        BooleanSupplier isReady =
+                () -> {
+                    Optional<String> notReady = admin.notReady(path);
+                    if (notReady.isPresent() && isOwnProcess && !isRunning()) {
+                        throw failure("has exited");
+                    }
+                    notReady.ifPresent(reason::set);
+                    return notReady.isEmpty();
+                };
+        if (!Polling.until(isReady, admin.pollInterval(), timeout)) {
+            throw failure("is not ready after " + timeout.toSeconds() + " s: " + reason.get());
+        }
+    }
+
+    private IllegalStateException failure(String what) {
+        return new IllegalStateException(
+                name + " " + what + "; last lines of " + log() + ":\n" + logTail());
+    }
+
+    /// Waits until the process exits by itself, as it does after a fatal error.
+    ///
+    /// @return false if it is still running after the timeout
+    public boolean awaitEnd(Duration timeout) {
+        return process.awaitExit(timeout);
+    }
+
+    /// Sends SIGTERM without waiting.
+    public void askToStop() {
+        started &= !isRunning();
+        process.terminate();
+    }
+
+    /// Sends SIGTERM and waits; kills the process after the timeout.
+    public void stop(Duration timeout) {
+        askToStop();
+        if (!process.awaitExit(timeout)) {
+            process.kill();
+        }
+    }
+
+    /// Sends SIGKILL, so the process cannot flush or log anything, and waits until it is gone.
+    public void kill() {
+        started &= !isRunning();
+        process.kill();
+    }
+
+    /// The tail of the log, for messages about a failed process.
+    public String logTail() {
+        return logTail(LOG_TAIL_CHARS);
+    }
+
+    public String logTail(int chars) {
+        return process.logTail(chars);
+    }
+}
