@@ -28,7 +28,8 @@ public interface ReplicatedLog {
     int entryBytesMax();
 
     /// On the leader: makes `members` the configuration. It is rejected while another change is in
-    /// progress. A new member must already be running, with no initial members.
+    /// progress. A new member must already be running, with no initial members. Removing the
+    /// previous leader is rejected for a bounded time, until it knows the outcome of its appends.
     CompletableFuture<MembershipResult> changeMembers(List<Member> members);
 
     /// On the leader: transfers leadership.

@@ -257,10 +257,30 @@ final class RatisLog implements ReplicatedLog {
     @Override
     public CompletableFuture<MembershipResult> changeMembers(List<Member> members) {
         RaftServer.Division running = division;
-        return running == null || stopped
-                ? CompletableFuture.completedFuture(
-                        new MembershipResult.NotDone("the replica is stopped"))
-                : commands.changeMembers(running.getRaftConf(), List.copyOf(members));
+        if (running == null || stopped) {
+            return notDone("the replica is stopped");
+        }
+        if (removesFormerLeaderEarly(members)) {
+            return notDone("the former leader does not know the outcome of its entries yet");
+        }
+        return commands.changeMembers(running.getRaftConf(), List.copyOf(members));
+    }
+
+    /// A former leader learns the outcome of its in-flight appends only from this leader's log. If
+    /// it were removed first, it would report them as unknown. After `appendWait` it has done so
+    /// anyway.
+    private boolean removesFormerLeaderEarly(List<Member> members) {
+        long waitNanos = context.config().appendWait().toNanos();
+        return leadership
+                .otherLeader()
+                .filter(former -> members.stream().map(Member::replica).noneMatch(former::equals))
+                .map(former -> followers.live().get(RatisNames.peer(former)))
+                .filter(tap -> tap.awaitsFirstCommit(System.nanoTime(), waitNanos))
+                .isPresent();
+    }
+
+    private static CompletableFuture<MembershipResult> notDone(String reason) {
+        return CompletableFuture.completedFuture(new MembershipResult.NotDone(reason));
     }
 
     @Override

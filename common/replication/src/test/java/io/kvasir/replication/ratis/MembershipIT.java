@@ -36,6 +36,23 @@ final class MembershipIT {
                 .withKept(new RatisConfig.Kept(1, 1));
     }
 
+    private static RatisConfig withAppendWait(RatisConfig config, Duration wait) {
+        return new RatisConfig(
+                config.self(),
+                config.listenHost(),
+                config.listenPort(),
+                config.directory(),
+                config.electionTimeoutMin(),
+                config.electionTimeoutMax(),
+                config.entryBytesMax(),
+                config.flush(),
+                config.kept(),
+                config.installsMax(),
+                config.installPause(),
+                wait,
+                config.tls());
+    }
+
     private static List<String> write(TestCluster cluster, String prefix, int count) {
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -51,6 +68,47 @@ final class MembershipIT {
                 .until(() ->
                         result(cluster.leader().log.changeMembers(members))
                                 instanceof MembershipResult.Done);
+    }
+
+    @Test
+    void formerLeaderIsRemovedOnlyOnceItKnowsTheOutcomeOfItsEntries() {
+        try (TestCluster cluster =
+                TestCluster.of(3, root, config -> withAppendWait(config, TestCluster.LONG))) {
+            cluster.write("one");
+            cluster.awaitConverged();
+            TestCluster.Node former = cluster.leader();
+            List<Member> others =
+                    cluster.except(former).stream().map(TestCluster.Node::member).toList();
+            cluster.isolate(former);
+            CompletableFuture<AppendResult> inFlight = former.log.append(bytes("lost"));
+
+            assertThat(result(cluster.leaderExcept(former).log.changeMembers(others)))
+                    .isInstanceOfSatisfying(
+                            MembershipResult.NotDone.class,
+                            rejected -> assertThat(rejected.reason()).contains("former leader"));
+
+            TestCluster.heal();
+            change(cluster, others);
+            former.remove();
+            assertThat(result(inFlight)).isInstanceOf(AppendResult.Refused.class);
+        }
+    }
+
+    @Test
+    void deadFormerLeaderIsRemovedAfterTheAppendWait() {
+        try (TestCluster cluster =
+                TestCluster.of(3, root, config -> withAppendWait(config, Duration.ofSeconds(1)))) {
+            cluster.write("one");
+            cluster.awaitConverged();
+            TestCluster.Node former = cluster.leader();
+            List<Member> others =
+                    cluster.except(former).stream().map(TestCluster.Node::member).toList();
+            former.stop();
+
+            change(cluster, others);
+
+            assertThat(cluster.leader().log.status().members()).hasSameElementsAs(others);
+        }
     }
 
     @Test

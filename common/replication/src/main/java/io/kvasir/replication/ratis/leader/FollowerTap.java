@@ -42,6 +42,12 @@ public final class FollowerTap implements LeaderState {
     private final FollowerInfo follower;
     private final FollowerTaps taps;
     private final AppendRequests requests;
+    private final long createdNanos;
+
+    /// The index of the term's first entry, if this tap was created with the leadership; otherwise
+    /// 0.
+    private final long termStartIndex;
+
     private final ArrayDeque<SentRound> sent = new ArrayDeque<>();
     private volatile @Nullable StreamLogAppender appender;
     private volatile long sentRound = -1;
@@ -63,6 +69,8 @@ public final class FollowerTap implements LeaderState {
         this.leadership = leadership;
         this.follower = follower;
         this.taps = taps;
+        this.createdNanos = nowNanos;
+        this.termStartIndex = follower.getNextIndex();
         this.contactNanos = nowNanos;
     }
 
@@ -111,6 +119,12 @@ public final class FollowerTap implements LeaderState {
 
     public long matchIndex() {
         return follower.getMatchIndex();
+    }
+
+    /// Whether the follower has yet to report an entry of this term as committed, which decides all
+    /// entries of earlier terms. False once the leadership is older than `waitNanos`.
+    public boolean awaitsFirstCommit(long nowNanos, long waitNanos) {
+        return follower.getCommitIndex() < termStartIndex && nowNanos - createdNanos < waitNanos;
     }
 
     /// Triggers a heartbeat, unless a request of this round is already in flight.

@@ -5,6 +5,7 @@ import io.kvasir.replication.Leadership;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A queue that orders leadership events from several Ratis threads and delivers them one at a
 /// time. No lock is held during delivery: a thread that finds no delivery in progress drains the
@@ -18,6 +19,7 @@ public final class LeadershipTracker {
     private long ledTerm;
     private long lostTerm;
     private volatile long readyTerm;
+    private volatile @Nullable ReplicaId otherLeader;
 
     public LeadershipTracker(ReplicaId self, Consumer<Leadership> listener) {
         this.self = self;
@@ -29,6 +31,11 @@ public final class LeadershipTracker {
         return readyTerm;
     }
 
+    /// The latest known leader other than this replica.
+    public Optional<ReplicaId> otherLeader() {
+        return Optional.ofNullable(otherLeader);
+    }
+
     public void known(long term, ReplicaId leader) {
         synchronized (this) {
             if (term < last.term()) {
@@ -38,6 +45,7 @@ public final class LeadershipTracker {
                 ledTerm = term;
             } else {
                 readyTerm = 0;
+                otherLeader = leader;
             }
             put(new Leadership(term, Optional.of(leader), false));
         }
