@@ -27,10 +27,7 @@ public enum PrivateMember {
     LOG_WORKER("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "fileLogWorker"),
     /// The trigger for evicting a log's cached entries.
     LOG_EVICTION("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "cacheEviction"),
-    LOG_EVICT("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "checkAndEvictCache()"),
-    APPENDER_DAEMON("org.apache.ratis.server.leader.LogAppenderBase", "daemon"),
-    /// The appender daemon's thread.
-    DAEMON_THREAD("org.apache.ratis.server.leader.LogAppenderDaemon", "daemon");
+    LOG_EVICT("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "checkAndEvictCache()");
 
     private static final String CALL = "()";
 

@@ -16,6 +16,6 @@ class PrivateMemberTest {
         assertThatThrownBy(() -> PrivateMember.resolved(ClassLoader.getPlatformClassLoader()))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll(
-                        "Apache Ratis 3.", "ServerState.log", "LogAppenderDaemon.daemon");
+                        "Apache Ratis 3.", "ServerState.log", "SegmentedRaftLog.cacheEviction");
     }
 }

@@ -10,6 +10,7 @@ import io.kvasir.replication.ratis.transport.LogConnections.Connection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -72,6 +73,29 @@ class StreamLogAppenderIT {
         } finally {
             go.countDown();
             CodeInjectionForTesting.put(taking, (_, _, _) -> false);
+        }
+    }
+
+    @Test
+    void failedAppenderIsReplaced() {
+        try (TestCluster cluster = TestCluster.of(3, root)) {
+            cluster.write("one");
+            TestCluster.Node leader = cluster.leader();
+            TestCluster.Node follower = cluster.except(leader).getFirst();
+            StreamLogAppender failing = appender(leader, follower);
+            CompletableFuture<Thread> thread = new CompletableFuture<>();
+
+            failing.defer(() -> {
+                thread.complete(Thread.currentThread());
+                throw new IllegalStateException("injected");
+            });
+
+            assertThat(TestCluster.result(thread).isVirtual()).isTrue();
+            await().atMost(TestCluster.LONG).until(() -> !thread.join().isAlive());
+            assertThat(failing.isRunning()).isFalse();
+            assertThat(appender(leader, follower)).isNotSameAs(failing);
+            cluster.write("two");
+            cluster.awaitConverged();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.kvasir.replication.ratis.leader;
 
-import io.kvasir.replication.internals.VirtualDaemon;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.LogReader;
 import io.kvasir.replication.ratis.transport.AppendPacer;
@@ -32,7 +31,6 @@ import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
-import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.CachedEntries;
@@ -50,7 +48,7 @@ import org.slf4j.LoggerFactory;
 /// also sends it, and network threads handle the responses. The appender's own thread does the work
 /// that may block: due heartbeats, evicted entries, snapshot notifications and error recovery.
 @SuppressWarnings("ReferenceEquality") // streams are compared by identity
-public final class StreamLogAppender extends LogAppenderBase implements AppendPacer.Sender {
+public final class StreamLogAppender extends VirtualThreadAppender implements AppendPacer.Sender {
     private static final Logger LOG = LoggerFactory.getLogger(StreamLogAppender.class);
 
     /// No entry is added to a request that has reached this size.
@@ -87,7 +85,6 @@ public final class StreamLogAppender extends LogAppenderBase implements AppendPa
             FollowerInfo follower,
             FollowerTaps taps) {
         super(division, tap, follower);
-        VirtualDaemon.run(this);
         this.tap = tap;
         this.taps = taps;
         this.connections = taps.connections();
