@@ -67,6 +67,11 @@ public enum PrivateMember {
         return resolved;
     }
 
+    /// The name without the package, such as `ServerState.log`.
+    String shortName() {
+        return owner.substring(owner.lastIndexOf('.') + 1) + "." + member;
+    }
+
     private AccessibleObject find(ClassLoader ratis) throws ReflectiveOperationException {
         Class<?> type = Class.forName(owner, false, ratis);
         return member.endsWith(CALL)
