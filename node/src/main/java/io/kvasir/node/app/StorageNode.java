@@ -27,12 +27,9 @@ import io.kvasir.node.store.cache.CachedNodeStore;
 import io.kvasir.node.store.cache.ItemCache;
 import io.kvasir.node.store.rocksdb.RocksMetrics;
 import io.kvasir.node.store.rocksdb.RocksNodeStore;
-import io.kvasir.proto.ClusterCodec;
-import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.replication.log.Burst;
-import io.kvasir.replication.log.TurnQueue;
 import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
@@ -61,27 +58,23 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A running storage node.
+/// A running storage node. This class creates and connects its components, and closes them in
+/// reverse order.
 public final class StorageNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StorageNode.class);
     private static final String STORAGE_PORT = "storage-port";
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int PROPOSER_THREADS = Math.max(2, CORES);
     private static final int READ_THREADS = Math.max(4, 2 * CORES);
-    private static final Duration FIRST_REPORT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration TOKEN_SWEEPS = Duration.ofSeconds(10);
     private static final Duration EXPIRY_SWEEPS = Duration.ofSeconds(1);
@@ -93,12 +86,13 @@ public final class StorageNode implements AutoCloseable {
     private static final int CHANGE_LOG_PART = 10;
 
     private static final Duration LOAD_SAMPLES = Duration.ofSeconds(1);
-    private static final long CLOSE_SECONDS_MAX = 10;
     private static final long HAND_OVER_SECONDS_MAX = 3;
 
     private final NodeConfig config;
     private final FaultHandler faults;
     private final Closing parts = new Closing();
+    private final NodeThreads threads = new NodeThreads(parts, this::loopFailed);
+    private final HeartbeatLoop heartbeats = new HeartbeatLoop(threads);
     private final PrometheusMeterRegistry registry;
     private final ServerTls tls;
     private final InspectionService inspection;
@@ -115,17 +109,7 @@ public final class StorageNode implements AutoCloseable {
     private final RpcServer rpc;
     private final AdminServer admin;
     private final int raftPort;
-    private final @Nullable ControlPlaneLink controlPlane;
-    private final MergeSteps mergeSteps;
-    private final MoveSteps moveSteps;
-
-    /// Released when a control plane has responded or has proved unreachable.
-    private final CountDownLatch reported = new CountDownLatch(1);
-
-    /// One extra heartbeat reports all partitions that change at about the same time.
-    private final AtomicBoolean reportQueued = new AtomicBoolean();
-
-    private volatile @Nullable ScheduledExecutorService heartbeats;
+    private final HeartbeatExchange exchange;
     private volatile boolean closing;
     private volatile boolean leaving;
 
@@ -218,43 +202,43 @@ public final class StorageNode implements AutoCloseable {
         this.config = config;
         this.faults = faults;
         try {
-            DataDirectory folder =
+            DataDirectory directory =
                     parts.add(DataDirectory.open(config.data(), config.id(), new SecureRandom()));
-            self = new ReplicaId(config.id(), folder.storageId());
+            self = new ReplicaId(config.id(), directory.storageId());
             registry = Metrics.registry("node", config.id().value());
             tls = parts.add(ServerTls.start(config.tls(), Role.MEMBER, config.bind(), registry));
             inspection = new InspectionService("node", config.id().value(), registry);
             disk = new DiskSpace(config.data());
             disk.bind(registry);
-            NodeStore store = store(folder, hooks);
-            assignments = new Assignments(folder);
+            NodeStore store = store(directory, hooks);
+            assignments = new Assignments(directory);
             clusterClock = clusterClock(config, assignments, hooks.wallClock());
-            membership = new ClusterMembership(folder);
+            membership = new ClusterMembership(directory);
             // These threads must outlive logs and proposers, which use them to fail writes at
             // shutdown.
             NetworkThreads network = parts.add(NetworkThreads.start());
-            ExecutorService proposers = pool("proposer-", PROPOSER_THREADS);
-            RatisReplicationServer raft = parts.add(raft(folder));
+            ExecutorService proposers = threads.pool("proposer-", PROPOSER_THREADS);
+            RatisReplicationServer raft = parts.add(raft(directory));
             raftPort = raft.port();
-            folder.remember(DataDirectory.RAFT_PORT, raftPort);
-            ExecutorService splits = pool("split-", 1);
+            directory.remember(DataDirectory.RAFT_PORT, raftPort);
+            ExecutorService splits = threads.pool("split-", 1);
             replicas = replicas(store, raft, proposers, splits, hooks);
             NodeMetrics.bind(registry, replicas);
             indexes = indexFeeder(config, hooks);
             NodeMetrics.bind(registry, indexes, clusterClock::millis);
             indexSweeps =
-                    new OnDemandLoop(loop("index-"), INDEX_SWEEPS, () -> guarded(indexes::sweep));
-            mergeSteps = hooks.mergeSteps();
-            moveSteps = hooks.moveSteps();
-            capacity = new CapacityMeters(registry, System::nanoTime, this::reportSoon);
-            orders = orders(new Reconciler(self, hooks.forgotten()));
+                    new OnDemandLoop(
+                            threads.loop("index-"), INDEX_SWEEPS, threads.guarded(indexes::sweep));
+            capacity = new CapacityMeters(registry, System::nanoTime, heartbeats::reportSoon);
+            orders = orders(hooks);
             replicas.openStored();
-            rpc = parts.add(rpc(folder, network));
-            folder.remember(STORAGE_PORT, rpc.port());
+            rpc = parts.add(rpc(directory, network, hooks));
+            directory.remember(STORAGE_PORT, rpc.port());
             admin = parts.add(admin());
-            controlPlane = config.controlPlanes().isEmpty() ? null : parts.add(link(hooks));
-            startHeartbeats();
-            awaitFirstReport();
+            inspection.listensOn(config.host(), rpc.port(), admin.port());
+            exchange = exchange();
+            heartbeats.start(config.timing().heartbeat(), reporter(hooks), this::reconcile);
+            heartbeats.awaitFirstReport();
             startLoops();
             rpc.setServing(true);
             LOG.info(
@@ -272,13 +256,40 @@ public final class StorageNode implements AutoCloseable {
         }
     }
 
-    private ControlPlaneLink link(Hooks hooks) {
-        return new ControlPlaneLink(config.controlPlanes(), hooks.wallClock(), tls.credentials());
+    private HeartbeatExchange exchange() {
+        return new HeartbeatExchange(
+                node(),
+                replicas,
+                indexes,
+                capacity,
+                clusterClock,
+                membership,
+                assignments,
+                disk,
+                tls,
+                inspection);
     }
 
-    private NodeStore store(DataDirectory folder, Hooks hooks) {
+    /// A node without a control plane sends no reports, and gets its assignments through [#assign].
+    private Runnable reporter(Hooks hooks) {
+        if (config.controlPlanes().isEmpty()) {
+            return () -> {};
+        }
+        ControlPlaneLink link =
+                parts.add(
+                        new ControlPlaneLink(
+                                config.controlPlanes(), hooks.wallClock(), tls.credentials()));
+        return () -> exchange.reportTo(link);
+    }
+
+    private void reconcile() {
+        orders.round(System.nanoTime());
+        indexSweeps.runIf(indexes.hasIndexes());
+    }
+
+    private NodeStore store(DataDirectory directory, Hooks hooks) {
         RocksNodeStore rocks =
-                parts.add(RocksNodeStore.open(folder.store(), memory(config, hooks)));
+                parts.add(RocksNodeStore.open(directory.store(), memory(config, hooks)));
         RocksMetrics.bind(registry, rocks);
         ItemCache items = new ItemCache(config.memory().itemCacheBytes());
         NodeMetrics.bind(registry, items);
@@ -306,44 +317,40 @@ public final class StorageNode implements AutoCloseable {
         if (closing || leaving) {
             return Optional.of("the node is stopping");
         }
-        return hasReported() ? Optional.empty() : Optional.of("waiting for the cluster time");
-    }
-
-    private boolean hasReported() {
-        return reported.getCount() == 0;
+        return heartbeats.hasReported()
+                ? Optional.empty()
+                : Optional.of("waiting for the cluster time");
     }
 
     private OptionalInt underReplicated() {
         return config.controlPlanes().isEmpty() ? OptionalInt.of(0) : assignments.underReplicated();
     }
 
-    private Orders orders(Reconciler reconciler) {
-        ExecutorService merging =
-                Executors.newSingleThreadExecutor(Thread.ofPlatform().name("merge-", 0).factory());
+    private Orders orders(Hooks hooks) {
         // The next leader resumes an interrupted merge.
-        parts.add(merging::shutdownNow);
+        Executor merging = threads.interruptible("merge-");
         return new Orders(
-                reconciler,
-                new LeadershipTransfers(self, replicas, moveSteps),
+                new Reconciler(self, hooks.forgotten()),
+                new LeadershipTransfers(self, replicas, hooks.moveSteps()),
                 replicas,
                 assignments,
-                pool("order-", 1),
-                moveSteps,
+                threads.pool("order-", 1),
+                hooks.moveSteps(),
                 new MergeWork(
                         new GrpcCopySource(
                                 this::addressOf, membership.cluster(), tls.credentials()),
-                        mergeSteps,
+                        hooks.mergeSteps(),
                         registry,
                         new SecureRandom()),
                 merging,
-                this::reportSoon);
+                heartbeats::reportSoon);
     }
 
     private IndexFeeder indexFeeder(NodeConfig config, Hooks hooks) {
         return new IndexFeeder(
                 replicas,
                 parts.add(new RoutedIndexPartitions(config.controlPlanes(), tls.credentials())),
-                pool("feed-", FEED_THREADS),
+                threads.pool("feed-", FEED_THREADS),
                 System::nanoTime,
                 () -> disk.totalBytes() / CHANGE_LOG_PART,
                 hooks.indexLag());
@@ -369,11 +376,11 @@ public final class StorageNode implements AutoCloseable {
                         System::nanoTime,
                         clusterClock::millis,
                         clusterClock::expirySeconds,
-                        this::hasReported),
+                        heartbeats::hasReported),
                 new ProposerMetrics(registry),
                 membership::level,
                 splits,
-                pool("expiry-", 1),
+                threads.pool("expiry-", 1),
                 hooks.splitSteps(),
                 hooks.moveSteps());
     }
@@ -382,7 +389,7 @@ public final class StorageNode implements AutoCloseable {
         return assignments.node(node).map(Node::storageAddress);
     }
 
-    private RpcServer rpc(DataDirectory folder, NetworkThreads network) {
+    private RpcServer rpc(DataDirectory directory, NetworkThreads network, Hooks hooks) {
         DiskReads reads = parts.add(new DiskReads(READ_THREADS));
         TransferService transfers =
                 parts.add(
@@ -390,7 +397,7 @@ public final class StorageNode implements AutoCloseable {
                                 replicas,
                                 membership.cluster(),
                                 config.copyBytesPerSecond(),
-                                mergeSteps));
+                                hooks.mergeSteps()));
         StorageService storage =
                 new StorageService(
                         replicas,
@@ -408,7 +415,7 @@ public final class StorageNode implements AutoCloseable {
         return RpcServer.start(
                 network,
                 config.bind(),
-                port(folder, STORAGE_PORT, config.storagePort()),
+                port(directory, STORAGE_PORT, config.storagePort()),
                 List.of(storage, transfers, inspection),
                 List.copyOf(GrpcTracing.of(tracing)),
                 StorageService.NEVER_BLOCKING,
@@ -423,12 +430,12 @@ public final class StorageNode implements AutoCloseable {
                 !hooks.losesMemory());
     }
 
-    private RatisReplicationServer raft(DataDirectory folder) throws IOException {
-        int port = port(folder, DataDirectory.RAFT_PORT, config.raftPort());
+    private RatisReplicationServer raft(DataDirectory directory) throws IOException {
+        int port = port(directory, DataDirectory.RAFT_PORT, config.raftPort());
         new OwnAddress(config.host() + ":" + port, config.bind(), port)
-                .requireKnown(folder.raft(), self);
+                .requireKnown(directory.raft(), self);
         RatisConfig settings =
-                RatisConfig.of(self, config.bind(), port, folder.raft())
+                RatisConfig.of(self, config.bind(), port, directory.raft())
                         .withTls(raftTls(tls))
                         .withEntryBytesMax(RatisConfig.LARGE_ENTRY_BYTES_MAX)
                         .withElectionTimeouts(
@@ -449,140 +456,29 @@ public final class StorageNode implements AutoCloseable {
     }
 
     /// Reuses an automatically chosen port, because peers know the node by its ports.
-    private static int port(DataDirectory folder, String name, int configured) {
-        return configured == 0 ? folder.remembered(name).orElse(0) : configured;
-    }
-
-    private ExecutorService pool(String name, int threads) {
-        ExecutorService pool = TurnQueue.threads(name, threads);
-        parts.add(() -> stop(pool));
-        return pool;
+    private static int port(DataDirectory directory, String name, int configured) {
+        return configured == 0 ? directory.remembered(name).orElse(0) : configured;
     }
 
     private void startLoops() {
-        ScheduledExecutorService sweeps = loop("token-sweep-");
-        every(sweeps, TOKEN_SWEEPS, replicas::sweepTokens);
-        every(sweeps, TOKEN_SWEEPS, replicas::sweepStrays);
-        ScheduledExecutorService samples = loop("load-");
-        every(samples, LOAD_SAMPLES, () -> replicas.sampleLoad(System.nanoTime()));
-        every(samples, EXPIRY_SWEEPS, replicas::sweepExpired);
-        every(loop("count-"), COUNT_SWEEPS, replicas::sweepCounts);
+        ScheduledExecutorService sweeps = threads.loop("token-sweep-");
+        threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepTokens);
+        threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepStrays);
+        ScheduledExecutorService samples = threads.loop("load-");
+        threads.every(samples, LOAD_SAMPLES, () -> replicas.sampleLoad(System.nanoTime()));
+        threads.every(samples, EXPIRY_SWEEPS, replicas::sweepExpired);
+        threads.every(threads.loop("count-"), COUNT_SWEEPS, replicas::sweepCounts);
     }
 
-    private void startHeartbeats() {
-        inspection.listensOn(config.host(), rpc.port(), admin.port());
-        ScheduledExecutorService beats = loop("heartbeat-");
-        heartbeats = beats;
-        every(beats, config.timing().heartbeat(), this::heartbeat);
-    }
-
-    /// Waits for the cluster time in the first heartbeat responses. Until then the local clock
-    /// would timestamp writes, and a clock that is a day ahead would also skew all later writes. If
-    /// no control plane responds, the node serves anyway.
-    private void awaitFirstReport() {
-        try {
-            if (!reported.await(FIRST_REPORT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-                reported.countDown();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void loopFailed(Throwable cause) {
+        if (!closing) {
+            faults.fail("a background loop of node " + config.id() + " cannot continue", cause);
         }
-    }
-
-    private ScheduledExecutorService loop(String name) {
-        ScheduledExecutorService loop =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofPlatform().name(name, 0).factory());
-        parts.add(() -> stop(loop));
-        return loop;
-    }
-
-    private void every(ScheduledExecutorService loop, Duration pause, Runnable work) {
-        var _ =
-                loop.scheduleWithFixedDelay(
-                        () -> guarded(work), 0, pause.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    private void guarded(Runnable work) {
-        try {
-            work.run();
-        } catch (RuntimeException | Error e) {
-            if (!closing) {
-                faults.fail("a background loop of node " + config.id() + " cannot continue", e);
-            }
-        }
-    }
-
-    /// Schedules an immediate heartbeat to report a change that others are waiting for.
-    private void reportSoon() {
-        ScheduledExecutorService beats = heartbeats;
-        try {
-            if (beats != null && reportQueued.compareAndSet(false, true)) {
-                beats.execute(() -> {
-                    reportQueued.set(false);
-                    guarded(this::heartbeat);
-                });
-            }
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the node is stopping");
-        }
-    }
-
-    private void heartbeat() {
-        if (controlPlane != null) {
-            if (!hasReported()) {
-                // A process's first RPC takes seconds or times out, so it is no use for the time.
-                reportTo(controlPlane);
-            }
-            reportTo(controlPlane);
-        }
-        reported.countDown();
-        orders.round(System.nanoTime());
-        indexSweeps.runIf(indexes.hasIndexes());
-    }
-
-    private void reportTo(ControlPlaneLink link) {
-        long askedNanos = System.nanoTime();
-        link.report(report(link.isRejected())).ifPresent(response -> assign(response, askedNanos));
-    }
-
-    private HeartbeatRequest.Builder report(boolean withInventory) {
-        HeartbeatRequest.Builder report =
-                HeartbeatRequest.newBuilder()
-                        .setNode(ClusterCodec.toWire(node()))
-                        .addAllReplicas(
-                                Reports.wire(
-                                        replicas,
-                                        self,
-                                        indexes,
-                                        clusterClock.millis(),
-                                        withInventory))
-                        .addAllUses(capacity.report())
-                        .addAllHotKeys(capacity.reportHotKeys())
-                        .setDiskBytes(disk.totalBytes())
-                        .setDiskFreeBytes(disk.freeBytes())
-                        .setTls(tls.status())
-                        .setServer(inspection.server())
-                        .setReplicasRoom(replicas.room());
-        CpuLoad.MACHINE.recent().ifPresent(report::setCpuLoad);
-        membership.tell(report);
-        if (withInventory) {
-            report.setInventory(RecoveryReports.inventory(replicas, assignments));
-        }
-        return report;
     }
 
     /// Accepts assignments in the form of a heartbeat response.
     public void assign(HeartbeatResponse response) {
-        assign(response, System.nanoTime());
-    }
-
-    private void assign(HeartbeatResponse response, long askedNanos) {
-        if (membership.isOwn(response)) {
-            clusterClock.update(response.getNowMs(), response.getNowLagMsMax(), askedNanos);
-            capacity.accept(response.getSharesList());
-            assignments.accept(response.toBuilder().clearShares().build());
-        }
+        exchange.accept(response, System.nanoTime());
     }
 
     /// This node's advertised identity and addresses.
@@ -638,12 +534,5 @@ public final class StorageNode implements AutoCloseable {
     public void close() {
         closing = true;
         parts.close();
-    }
-
-    private static void stop(ExecutorService pool) throws InterruptedException {
-        pool.shutdown();
-        if (!pool.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-            pool.shutdownNow();
-        }
     }
 }

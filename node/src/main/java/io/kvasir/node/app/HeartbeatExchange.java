@@ -1,0 +1,92 @@
+package io.kvasir.node.app;
+
+import io.kvasir.model.cluster.Node;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.node.capacity.CapacityMeters;
+import io.kvasir.node.feed.IndexFeeder;
+import io.kvasir.node.proposer.ClusterClock;
+import io.kvasir.node.replica.Replicas;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.HeartbeatRequest;
+import io.kvasir.proto.internal.v1.HeartbeatResponse;
+import io.kvasir.runtime.diagnostics.InspectionService;
+import io.kvasir.runtime.http.DiskSpace;
+import io.kvasir.runtime.tls.ServerTls;
+
+/// The content of a node's heartbeats. It builds a report from the node's components, and hands the
+/// control plane's response to them.
+final class HeartbeatExchange {
+    private final Node node;
+    private final Replicas replicas;
+    private final IndexFeeder indexes;
+    private final CapacityMeters capacity;
+    private final ClusterClock clusterClock;
+    private final ClusterMembership membership;
+    private final Assignments assignments;
+    private final DiskSpace disk;
+    private final ServerTls tls;
+    private final InspectionService inspection;
+
+    HeartbeatExchange(
+            Node node,
+            Replicas replicas,
+            IndexFeeder indexes,
+            CapacityMeters capacity,
+            ClusterClock clusterClock,
+            ClusterMembership membership,
+            Assignments assignments,
+            DiskSpace disk,
+            ServerTls tls,
+            InspectionService inspection) {
+        this.node = node;
+        this.replicas = replicas;
+        this.indexes = indexes;
+        this.capacity = capacity;
+        this.clusterClock = clusterClock;
+        this.membership = membership;
+        this.assignments = assignments;
+        this.disk = disk;
+        this.tls = tls;
+        this.inspection = inspection;
+    }
+
+    void reportTo(ControlPlaneLink link) {
+        long sentNanos = System.nanoTime();
+        link.report(report(link.isRejected())).ifPresent(response -> accept(response, sentNanos));
+    }
+
+    private HeartbeatRequest.Builder report(boolean withInventory) {
+        HeartbeatRequest.Builder report =
+                HeartbeatRequest.newBuilder()
+                        .setNode(ClusterCodec.toWire(node))
+                        .addAllReplicas(
+                                Reports.wire(
+                                        replicas,
+                                        new ReplicaId(node.id(), node.storageId()),
+                                        indexes,
+                                        clusterClock.millis(),
+                                        withInventory))
+                        .addAllUses(capacity.report())
+                        .addAllHotKeys(capacity.reportHotKeys())
+                        .setDiskBytes(disk.totalBytes())
+                        .setDiskFreeBytes(disk.freeBytes())
+                        .setTls(tls.status())
+                        .setServer(inspection.server())
+                        .setReplicasRoom(replicas.room());
+        CpuLoad.MACHINE.recent().ifPresent(report::setCpuLoad);
+        membership.tell(report);
+        if (withInventory) {
+            report.setInventory(RecoveryReports.inventory(replicas, assignments));
+        }
+        return report;
+    }
+
+    /// @param sentNanos when the heartbeat was sent
+    void accept(HeartbeatResponse response, long sentNanos) {
+        if (membership.isOwn(response)) {
+            clusterClock.update(response.getNowMs(), response.getNowLagMsMax(), sentNanos);
+            capacity.accept(response.getSharesList());
+            assignments.accept(response.toBuilder().clearShares().build());
+        }
+    }
+}
