@@ -22,11 +22,11 @@ final class WriteFailures {
                 Throttling.of(
                         Throttling.Cause.PARTITION_QUEUE,
                         Throttling.Kind.WRITE,
-                        Proposer.OPERATIONS_WAITING_MAX,
+                        ProposalQueue.OPERATIONS_MAX,
                         RETRY_AFTER,
                         keyspace),
                 "the partition's write queue is full at "
-                        + Proposer.OPERATIONS_WAITING_MAX
+                        + ProposalQueue.OPERATIONS_MAX
                         + " writes; nothing happened, retry with backoff");
     }
 

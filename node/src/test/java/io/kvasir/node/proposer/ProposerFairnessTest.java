@@ -59,7 +59,7 @@ class ProposerFairnessTest {
                             (_, method, _) ->
                                     method.getName().equals("append")
                                             ? append()
-                                            : (Object) Proposer.LARGE_ENTRY_BYTES_MAX);
+                                            : (Object) EntryComposer.LARGE_ENTRY_BYTES_MAX);
     private final Proposer proposer =
             new Proposer(
                     log,
@@ -106,7 +106,7 @@ class ProposerFairnessTest {
 
     @Test
     void writeBehindAnotherTablesFullQueueCommitsInTheFirstEntry() {
-        var flood = submit(BUSY, Proposer.OPERATIONS_WAITING_MAX, 10);
+        var flood = submit(BUSY, ProposalQueue.OPERATIONS_MAX, 10);
         var quiet = submit(QUIET, 1, 10);
 
         commitNext();
@@ -137,7 +137,7 @@ class ProposerFairnessTest {
 
     @Test
     void stepThatEndsATransactionPassesItsOwnTablesFullQueue() {
-        var flood = submit(BUSY, Proposer.OPERATIONS_WAITING_MAX, 10);
+        var flood = submit(BUSY, ProposalQueue.OPERATIONS_MAX, 10);
         TransactionId id = new TransactionId(key(BUSY, 0), Bytes.utf8("t"), 1, Bytes.utf8("a"));
         var decided = proposer.submit(new TransactionStep.Decide(id, false, List.of()), DEADLINE);
 

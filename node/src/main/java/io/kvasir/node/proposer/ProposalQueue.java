@@ -1,0 +1,146 @@
+package io.kvasir.node.proposer;
+
+import io.kvasir.node.partition.evaluation.Commands;
+import io.kvasir.node.partition.evaluation.LockQueue;
+import io.kvasir.node.proposer.Submission.Operation;
+import io.kvasir.node.queue.FairQueue;
+import io.kvasir.node.store.Mutation;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The work that waits for a proposer. Operations wait in a [FairQueue], so tables take turns and
+/// each keeps its order. Those that must be evaluated again go before them, and system commands go
+/// before all operations. An operation on a locked item is parked until the lock is released or its
+/// wait ends.
+///
+/// Any thread may call `addAll`, `add`, `size` and `hasArrivals`. The rest belongs to the
+/// proposer's loop.
+final class ProposalQueue {
+    static final int OPERATIONS_MAX = 8192;
+
+    private static final Executor LOCK_TIMER =
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final FairQueue<Operation> arrivals =
+            new FairQueue<>(OPERATIONS_MAX, operation -> operation.keyspace);
+    private final Queue<SystemCommand.Pending> systemArrivals = new ConcurrentLinkedQueue<>();
+
+    /// Operations that have left `arrivals`: those to evaluate again, and the one that is next.
+    private final Deque<Operation> first = new ArrayDeque<>();
+
+    private final LockQueue<Operation> parked = new LockQueue<>();
+    private final Runnable lockTimerFired;
+    private boolean lockTimerRuns;
+
+    /// @param lockTimerFired runs on a timer thread, and must make the loop call `onLockTimer`
+    ProposalQueue(Runnable lockTimerFired) {
+        this.lockTimerFired = lockTimerFired;
+    }
+
+    /// @return the operations, new or already queued, that did not fit; the caller must reject them
+    List<Operation> addAll(List<Operation> operations) {
+        return arrivals.addAll(operations);
+    }
+
+    void add(SystemCommand.Pending command) {
+        systemArrivals.add(command);
+    }
+
+    /// The number of operations that count against `OPERATIONS_MAX`.
+    int size() {
+        return arrivals.size();
+    }
+
+    boolean hasArrivals() {
+        return !arrivals.isEmpty() || !systemArrivals.isEmpty();
+    }
+
+    /// Whether anything is ready for evaluation. Parked operations are not.
+    boolean hasWork() {
+        return !first.isEmpty() || hasArrivals();
+    }
+
+    boolean isFenceNext() {
+        SystemCommand.Pending next = systemArrivals.peek();
+        return next != null && next.command().isFence();
+    }
+
+    SystemCommand.@Nullable Pending pollSystem() {
+        return systemArrivals.poll();
+    }
+
+    @Nullable Operation poll() {
+        return first.isEmpty() ? arrivals.poll() : first.poll();
+    }
+
+    /// Takes the operation out of `arrivals`, where another thread could still displace it.
+    @Nullable Operation peek() {
+        Operation next = poll();
+        if (next != null) {
+            first.addFirst(next);
+        }
+        return next;
+    }
+
+    /// Puts operations at the front, in their order.
+    void addFirst(List<Operation> operations) {
+        for (int i = operations.size() - 1; i >= 0; i--) {
+            first.addFirst(operations.get(i));
+        }
+    }
+
+    /// Charges the operation's table for the bytes that it added to an entry.
+    void charge(Operation operation, int bytes) {
+        arrivals.charge(operation, bytes);
+    }
+
+    /// @return whether the operation now waits for a lock, so that its evaluation is void
+    boolean parkIfLocked(Operation operation, Commands.Result evaluation, long nowNanos) {
+        boolean waits = operation.waitsIn(parked, evaluation, nowNanos);
+        if (waits) {
+            startLockTimer();
+        }
+        return waits;
+    }
+
+    /// Removes and returns the parked operations whose locks these mutations release.
+    List<Operation> releasedBy(List<Mutation> mutations) {
+        return parked.releasedBy(mutations);
+    }
+
+    void unparkAll() {
+        addFirst(parked.drain());
+    }
+
+    /// Unparks the operations whose wait has ended.
+    void onLockTimer(long nowNanos) {
+        lockTimerRuns = false;
+        addFirst(parked.expiredAt(nowNanos));
+        startLockTimer();
+    }
+
+    private void startLockTimer() {
+        if (!lockTimerRuns && !parked.isEmpty()) {
+            lockTimerRuns = true;
+            LOCK_TIMER.execute(lockTimerFired);
+        }
+    }
+
+    /// Rejects everything, because the replica does not lead.
+    void rejectAll() {
+        unparkAll();
+        for (Operation next = poll(); next != null; next = poll()) {
+            next.answer(WriteFailures.notLeader());
+        }
+        for (var next = pollSystem(); next != null; next = pollSystem()) {
+            next.done().complete(false);
+        }
+    }
+}
