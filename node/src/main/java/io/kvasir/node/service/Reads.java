@@ -1,0 +1,194 @@
+package io.kvasir.node.service;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.partition.LastDeletes;
+import io.kvasir.node.replica.Replica;
+import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.RequestKeyspaces;
+import io.kvasir.proto.internal.v1.Lock;
+import io.kvasir.proto.internal.v1.RangeRead;
+import io.kvasir.proto.internal.v1.ReadRequest;
+import io.kvasir.proto.internal.v1.ReadResponse;
+import io.kvasir.proto.v1.Consistency;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// The handler of read requests. It admits a request, reads its items and their locks from memory
+/// or disk, and checks that the partition has not changed meanwhile.
+final class Reads {
+    private static final int KEYS_MAX = 1000;
+
+    private final Replicas replicas;
+    private final Access access;
+    private final Reader reader;
+    private final CapacityGate capacity;
+    private final DiskReads disk;
+    private final ReadAhead ahead;
+
+    Reads(Replicas replicas, Access access, Reader reader, CapacityGate capacity, DiskReads disk) {
+        this.replicas = replicas;
+        this.access = access;
+        this.reader = reader;
+        this.capacity = capacity;
+        this.disk = disk;
+        this.ahead = new ReadAhead(disk);
+    }
+
+    CompletableFuture<ReadResponse> read(ReadRequest request, Caller caller) {
+        List<KeyRange> ranges = ranges(request);
+        return loaded(request, access.admit(request, ranges, caller), caller)
+                .thenComposeAsync(
+                        admitted ->
+                                capacity.read(
+                                        request,
+                                        rest ->
+                                                read(
+                                                        rest,
+                                                        rest.equals(request)
+                                                                ? ranges
+                                                                : ranges(rest),
+                                                        admitted.replica(),
+                                                        admitted.stalenessMs(),
+                                                        caller)),
+                        caller.thread());
+    }
+
+    /// Prefetches from disk while the read awaits admission.
+    private CompletableFuture<Access.Admitted> loaded(
+            ReadRequest request, CompletableFuture<Access.Admitted> admission, Caller caller) {
+        Replica replica =
+                admission.isDone() || !ReadAhead.isWorthwhile(request.getKeys())
+                        ? null
+                        : replicas.get(new PartitionId(request.getPartition().getId()));
+        if (replica == null) {
+            return admission;
+        }
+        CompletableFuture<Boolean> loaded = ahead.load(replica.store(), request.getKeys(), caller);
+        return admission.thenCompose(admitted -> loaded.thenApply(_ -> admitted));
+    }
+
+    private CompletableFuture<ReadResponse> read(
+            ReadRequest request,
+            List<KeyRange> ranges,
+            Replica replica,
+            long stalenessMs,
+            Caller caller) {
+        LastDeletes before = replica.state().lastDeletes();
+        int items = request.hasKeys() ? request.getKeys().getKeysCount() : DiskReads.PAGE;
+        return disk.run(
+                        RequestKeyspaces.of(request),
+                        items,
+                        caller,
+                        tier -> read(request, ranges, replica, tier))
+                .thenApply(response -> {
+                    access.requireUnchanged(replica, request.getPartition(), ranges);
+                    DeletedTables.tell(replica.state(), request, ranges, response);
+                    Metering.read(replica, request, ranges, response);
+                    LastDeletes after = replica.visibleDeletes();
+                    if (request.getConsistency() == Consistency.STRONG) {
+                        Reader.tellLastDeletes(request.getKeys(), response, before, after);
+                    }
+                    return response.setLastDeleteBefore(before.latest())
+                            .setLastDeleteAfter(after.latest())
+                            .setAppliedIndex(replica.visibleIndex())
+                            .setStalenessMs(stalenessMs)
+                            .build();
+                });
+    }
+
+    /// @return the items and their locks; empty if the tier is insufficient
+    private Optional<ReadResponse.Builder> read(
+            ReadRequest request, List<KeyRange> ranges, Replica replica, Tier tier) {
+        if (tier == Tier.CACHE && !Reader.isBrief(request.getKeys())) {
+            return Optional.empty();
+        }
+        return DiskReads.of(
+                replica,
+                () -> {
+                    // Locks first: an item read after its lock was released reflects that
+                    // transaction.
+                    Optional<List<Lock>> held =
+                            request.getConsistency() == Consistency.STRONG
+                                    ? Locks.within(replica, ranges, tier)
+                                    : Optional.of(List.of());
+                    return held.flatMap(locks ->
+                            items(request, ranges, replica, tier)
+                                    .map(response ->
+                                            response.addAllLocks(
+                                                    Locks.onPage(locks, request, response))));
+                });
+    }
+
+    private static Reader.Hidden hidden(ReadRequest request, Replica replica) {
+        if (request.getWithExpired()) {
+            return Reader.Hidden.NONE;
+        }
+        return request.getExpiryAttribute().isEmpty()
+                ? Reader.Hidden.of(replica.state().tables(), replica.expirySeconds())
+                : Reader.Hidden.by(request.getExpiryAttribute(), replica.expirySeconds());
+    }
+
+    private Optional<ReadResponse.Builder> items(
+            ReadRequest request, List<KeyRange> ranges, Replica replica, Tier tier) {
+        Reader.Hidden hidden = hidden(request, replica);
+        return switch (request.getReadCase()) {
+            case KEYS -> reader.keys(replica.store(), request.getKeys(), tier, hidden);
+            case RANGE -> {
+                RangeRead read = request.getRange();
+                KeyRange held = held(request, ranges.getFirst(), replica);
+                yield read.hasLocalIndex()
+                        ? reader.range(
+                                replica.store(),
+                                read,
+                                held,
+                                LocalIndexes.asked(replica.state(), read, held),
+                                tier,
+                                hidden)
+                        : reader.range(replica.store(), read, held, tier, hidden);
+            }
+            case READ_NOT_SET ->
+                    throw new InvalidArgumentException(
+                            "the read must specify either keys or a range");
+        };
+    }
+
+    private KeyRange held(ReadRequest request, KeyRange requested, Replica replica) {
+        KeyRange held = replica.state().range().intersection(requested);
+        if (held == null) {
+            access.requireUnchanged(replica, request.getPartition(), List.of(requested));
+            throw new IllegalStateException(
+                    "the partition no longer holds the validated key range");
+        }
+        return held;
+    }
+
+    private static List<KeyRange> ranges(ReadRequest request) {
+        return switch (request.getReadCase()) {
+            case KEYS -> {
+                int keys = request.getKeys().getKeysCount();
+                if (keys > KEYS_MAX) {
+                    throw new InvalidArgumentException(
+                            "the read asks for " + keys + " keys; the limit is " + KEYS_MAX);
+                }
+                List<KeyRange> each = new ArrayList<>(keys);
+                for (ByteString key : request.getKeys().getKeysList()) {
+                    each.add(Access.only(ItemCodec.fromWire(key)));
+                }
+                yield each;
+            }
+            case RANGE ->
+                    List.of(
+                            ClusterCodec.range(
+                                    request.getRange().getStart(), request.getRange().getEnd()));
+            case READ_NOT_SET -> List.of();
+        };
+    }
+}
