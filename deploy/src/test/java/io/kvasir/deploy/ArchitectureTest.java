@@ -43,7 +43,6 @@ class ArchitectureTest {
         "io.kvasir.control.placement..",
         "io.kvasir.control.operation..",
         "io.kvasir.control.health..",
-        "io.kvasir.router.admission..",
         "io.kvasir.routing.transaction",
     };
 
