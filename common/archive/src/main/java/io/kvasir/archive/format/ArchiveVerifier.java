@@ -1,5 +1,6 @@
 package io.kvasir.archive.format;
 
+import io.kvasir.model.Versions;
 import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.ArchiveFiles;
 import io.kvasir.proto.internal.v1.ArchiveRecords;

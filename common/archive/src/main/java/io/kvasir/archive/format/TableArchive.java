@@ -3,6 +3,7 @@ package io.kvasir.archive.format;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import com.google.common.hash.Hashing;
+import io.kvasir.model.Versions;
 import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.RecoveryManifest;

@@ -6,7 +6,7 @@ import io.kvasir.archive.format.DataWriter;
 import io.kvasir.archive.format.Span;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.format.Timeline;
-import io.kvasir.archive.format.Versions;
+import io.kvasir.model.Versions;
 import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.LogRecord;
 import io.kvasir.proto.internal.v1.RecoveryManifest;

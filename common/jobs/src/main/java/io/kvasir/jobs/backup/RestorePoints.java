@@ -9,7 +9,7 @@ import io.kvasir.archive.format.ItemChange;
 import io.kvasir.archive.format.KeySelection;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.format.Timeline;
-import io.kvasir.archive.format.Versions;
+import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -124,7 +124,9 @@ public final class RestorePoints {
                 long wanted = Versions.endOf(source.getTimeMs());
                 TableCapture capture = new TableCapture(context, table, () -> deadline);
                 TableCapture.Moment now = capture.closePresent(wanted);
-                if (Versions.millis(now.version() - timeline.end()) > UNARCHIVED_MAX.toMillis()) {
+                long unarchivedMs =
+                        Versions.millis(now.version()) - Versions.millis(timeline.end());
+                if (unarchivedMs > UNARCHIVED_MAX.toMillis()) {
                     catchUp(capture, timeline, wanted);
                 } else if (now.since() <= timeline.end()) {
                     return Optional.of(

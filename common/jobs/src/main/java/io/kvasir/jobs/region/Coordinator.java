@@ -1,5 +1,6 @@
 package io.kvasir.jobs.region;
 
+import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
@@ -85,7 +86,7 @@ public final class Coordinator {
         long complete = round.complete(replica);
         boolean isDue =
                 complete != Long.MAX_VALUE
-                        && Region.millis(complete) - Region.millis(replica.state().getSettled())
+                        && Versions.millis(complete) - Versions.millis(replica.state().getSettled())
                                 >= region.settlePeriod().toMillis();
         return isDue ? replica.with(replica.state().toBuilder().setSettled(complete)) : replica;
     }

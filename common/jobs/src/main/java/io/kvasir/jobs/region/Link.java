@@ -3,6 +3,7 @@ package io.kvasir.jobs.region;
 import com.google.common.collect.Lists;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Safeguard;
+import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.key.KeyRange;
@@ -231,11 +232,12 @@ public final class Link {
         OptionalLong delayMs =
                 page.getRecordsList().stream()
                         .filter(record -> !record.getExpired())
-                        .mapToLong(record -> Math.max(0, now - Region.millis(record.getVersion())))
+                        .mapToLong(
+                                record -> Math.max(0, now - Versions.millis(record.getVersion())))
                         .findFirst();
         LinkCursor.Builder next = cursor.toBuilder().setPosition(page.getPosition());
         if (page.getMore()) {
-            next.clearDelayMs().setCurrentMs(Region.millis(page.getPosition()));
+            next.clearDelayMs().setCurrentMs(Versions.millis(page.getPosition()));
         } else {
             next.setDelayMs(delayMs.orElse(0))
                     .setCurrentMs(now)

@@ -35,11 +35,6 @@ public record Region(
         return Deadline.after(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// The wall clock part of a version.
-    static long millis(long version) {
-        return version >>> Short.SIZE;
-    }
-
     long nowMs() {
         return jobs.now().toEpochMilli();
     }

@@ -1,7 +1,6 @@
 package io.kvasir.jobs.transfer;
 
 import com.google.protobuf.Message;
-import io.kvasir.archive.format.Versions;
 import io.kvasir.archive.interchange.ExportLayout;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.archive.store.ObjectKeys;
@@ -9,6 +8,7 @@ import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.backup.RestorePoints;
+import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;

@@ -1,5 +1,6 @@
 package io.kvasir.routing.stream;
 
+import io.kvasir.model.Versions;
 import java.time.Instant;
 
 /// A position in a shard, just after the change with this version and rank.
@@ -8,9 +9,6 @@ import java.time.Instant;
 /// @param rank the change's rank among those of its version in the shard, from 1; 0 is before all
 ///   of them
 public record Position(long version, int rank) implements Comparable<Position> {
-    /// A version is milliseconds since 1970, followed by a counter of this many bits.
-    private static final int COUNTER_BITS = 16;
-
     /// The position before the oldest retained change.
     public static final Position BEGINNING = new Position(0, 0);
 
@@ -21,12 +19,12 @@ public record Position(long version, int rank) implements Comparable<Position> {
 
     /// The position before all changes made at or after this time.
     public static Position at(Instant time) {
-        return new Position(Math.max(0, time.toEpochMilli()) << COUNTER_BITS, 0);
+        return new Position(Versions.startOf(Math.max(0, time.toEpochMilli())), 0);
     }
 
     /// When the change was made.
     public Instant time() {
-        return Instant.ofEpochMilli(version >>> COUNTER_BITS);
+        return Versions.instant(version);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.kvasir.routing.stream;
 
 import java.math.BigInteger;
-import java.time.Instant;
 import java.util.Optional;
 
 /// A codec between shard positions and DynamoDB Streams sequence numbers. A sequence number is
@@ -13,9 +12,6 @@ public final class SequenceNumbers {
 
     /// The minimum length in DynamoDB's API model.
     private static final int DIGITS_MIN = 21;
-
-    /// The bits of a version below its milliseconds since 1970.
-    private static final int COUNTER_BITS = 16;
 
     private SequenceNumbers() {}
 
@@ -45,15 +41,5 @@ public final class SequenceNumbers {
         return parts[0].bitLength() > Long.SIZE
                 ? Optional.empty()
                 : Optional.of(new Position(parts[0].longValue(), parts[1].intValue()));
-    }
-
-    /// When a change was made.
-    public static Instant time(Position position) {
-        return Instant.ofEpochMilli(position.version() >>> COUNTER_BITS);
-    }
-
-    /// The position before all changes made at or after this time.
-    public static Position at(Instant time) {
-        return new Position(time.toEpochMilli() << COUNTER_BITS, 0);
     }
 }

@@ -1,10 +1,10 @@
 package io.kvasir.node.partition.format;
 
-/// The hybrid logical clock: wall clock milliseconds in the upper 48 bits, a counter in the lower
-/// 16. It increases with every step, even if the wall clock stalls or moves backward.
-public final class HybridTime {
-    private static final int COUNTER_BITS = 16;
+import io.kvasir.model.Versions;
 
+/// The hybrid logical clock: the source of a partition's `Versions`. It increases with every step,
+/// even if the wall clock stalls or moves backward.
+public final class HybridTime {
     /// A remote time further ahead than this is ignored. Otherwise, a clock that is a day ahead
     /// would spread to every partition through transactions.
     public static final long LEAD_MS_MAX = 60_000;
@@ -12,7 +12,7 @@ public final class HybridTime {
     private HybridTime() {}
 
     public static long next(long last, long nowMs) {
-        return Math.max(last + 1, nowMs << COUNTER_BITS);
+        return Math.max(last + 1, Versions.startOf(nowMs));
     }
 
     /// Returns the next time, which is also after the `observed` remote version unless that is too
@@ -24,10 +24,10 @@ public final class HybridTime {
 
     /// Returns the earliest hybrid time in a millisecond.
     public static long ofMillis(long millis) {
-        return millis << COUNTER_BITS;
+        return Versions.startOf(millis);
     }
 
     public static long millis(long time) {
-        return time >>> COUNTER_BITS;
+        return Versions.millis(time);
     }
 }

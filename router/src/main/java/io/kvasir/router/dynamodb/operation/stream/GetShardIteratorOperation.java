@@ -148,7 +148,7 @@ final class GetShardIteratorOperation implements StreamsOperation {
             throw invalid("Timestamp is in the future");
         }
         Instant oldest = now.minus(Duration.ofHours(stream.stream().retentionHours()));
-        return wanted.isAfter(oldest) ? SequenceNumbers.at(wanted) : Position.BEGINNING;
+        return wanted.isAfter(oldest) ? Position.at(wanted) : Position.BEGINNING;
     }
 
     private static DynamoDbException invalid(String message) {

@@ -56,9 +56,7 @@ public record StreamRecords(
         reply.text("eventSource", "aws:dynamodb");
         reply.text("awsRegion", arns.region());
         reply.startObject("dynamodb");
-        reply.whole(
-                "ApproximateCreationDateTime",
-                SequenceNumbers.time(change.position()).getEpochSecond());
+        reply.whole("ApproximateCreationDateTime", change.position().time().getEpochSecond());
         reply.item("Keys", change.key());
         long size = size(change.key());
         if (change.newImage().isPresent()) {
