@@ -14,6 +14,7 @@ import io.kvasir.model.item.AttributeValue.MapValue;
 import io.kvasir.model.item.AttributeValue.NumberValue;
 import io.kvasir.model.item.AttributeValue.StringValue;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.TableName;
 import io.kvasir.routing.group.GroupName;
 import java.io.ByteArrayOutputStream;
@@ -26,7 +27,7 @@ import java.util.Optional;
 /// position. Each change has a list entry, and its event in chunks, because both images of a large
 /// item exceed the item size limit.
 final class FailedChanges {
-    private static final String TABLE = "kvasir.groups";
+    private static final String TABLE = SystemTableNames.GROUPS.value();
     private static final String GROUP = "group";
     private static final String ENTRY = "entry";
 

@@ -8,6 +8,7 @@ import io.kvasir.access.policy.Account;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.User;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.SystemTableNames;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -53,7 +54,7 @@ final class Presets {
         if (writes) {
             ArrayNode groups =
                     allow(policy, "TriggerDeadLetters", DEAD_LETTERS)
-                            .put("Resource", TABLES + "kvasir.groups")
+                            .put("Resource", TABLES + SystemTableNames.GROUPS)
                             .putObject("Condition")
                             .putObject("ForAllValues:StringLike")
                             .putArray("dynamodb:LeadingKeys");

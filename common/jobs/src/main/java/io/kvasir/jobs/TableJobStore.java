@@ -8,6 +8,7 @@ import io.kvasir.model.item.AttributeValue.BinaryValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.StoredJob;
 import io.kvasir.routing.Caller;
@@ -35,7 +36,7 @@ import java.util.function.Function;
 
 /// The job store in the table `kvasir.jobs`, which is created with the first job.
 public final class TableJobStore implements JobStore {
-    public static final TableName TABLE = new TableName("kvasir.jobs");
+    private static final TableName TABLE = SystemTableNames.JOBS;
 
     private static final KeySchema KEYS = KeySchema.of("kind", KeyType.S, "id", KeyType.S);
     private static final long TIMEOUT_SECONDS = 10;

@@ -12,6 +12,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.Index;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.ClusterCodec;
@@ -31,7 +32,6 @@ import java.util.stream.Stream;
 record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates> consumed)
         implements Json {
     private static final int TABLES_SHOWN_MAX = 500;
-    private static final String JOBS_TABLE = "kvasir.jobs";
 
     private record Sum(long bytes, double reads, double writes) {
         static final Sum NONE = new Sum(0, 0, 0);
@@ -73,7 +73,7 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
         TablesByKey byKey = new TablesByKey(snapshot.state());
         List<Shown> tables = new ArrayList<>();
         for (TableEntry entry : snapshot.state().tables().values()) {
-            if (!entry.table().name().value().equals(JOBS_TABLE)) {
+            if (!entry.table().name().equals(SystemTableNames.JOBS)) {
                 tables.addAll(shown(entry.table(), byKey));
             }
         }

@@ -3,6 +3,7 @@ package io.kvasir.router.access;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
@@ -65,7 +66,7 @@ public final class CopyAccess {
             TableAdmin.TablePage page =
                     DataPlane.await(control.tables.list(after, 100, guard.lookup()));
             page.tables().stream()
-                    .filter(name -> !name.value().startsWith("kvasir."))
+                    .filter(name -> !name.value().startsWith(SystemTableNames.PREFIX))
                     .forEach(name -> guard.require(Permission.dynamoDb(action, Resource.of(name))));
             after = page.lastEvaluatedTable();
         } while (after.isPresent());

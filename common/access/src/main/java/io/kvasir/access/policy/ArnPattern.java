@@ -1,6 +1,7 @@
 package io.kvasir.access.policy;
 
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.SystemTableNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
 /// A pattern for ARNs. Its six fields match separately, so that a wildcard for the region cannot
 /// extend into a name that the caller chooses.
 final class ArnPattern {
-    static final String SYSTEM_TABLES = "table/kvasir.";
+    static final String SYSTEM_TABLES = "table/" + SystemTableNames.PREFIX;
 
     private static final int FIELDS = 6;
     private static final int SERVICE = 2;

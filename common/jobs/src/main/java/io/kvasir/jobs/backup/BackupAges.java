@@ -1,7 +1,7 @@
 package io.kvasir.jobs.backup;
 
 import io.kvasir.jobs.Job;
-import io.kvasir.jobs.TableJobStore;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.routing.map.ClusterMap;
@@ -71,7 +71,7 @@ final class BackupAges {
     }
 
     void refreshOnDemand() {
-        if (maps.get().table(TableJobStore.TABLE).isEmpty()) {
+        if (maps.get().table(SystemTableNames.JOBS).isEmpty()) {
             return;
         }
         Set<String> listed = new HashSet<>();

@@ -6,6 +6,7 @@ import io.kvasir.archive.format.TableArchive;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.bulk.BulkStorage;
 import java.time.Duration;
@@ -73,7 +74,7 @@ public record BackupContext(
 
     LiveTable existing(String name, Caller caller) {
         return tables.describe(name, caller)
-                .filter(table -> !LiveTable.isSystem(name))
+                .filter(table -> !SystemTableNames.contains(name))
                 .orElseThrow(() ->
                         new RequestFailedException(
                                 ErrorCode.TABLE_NOT_FOUND, "Table not found: " + name));

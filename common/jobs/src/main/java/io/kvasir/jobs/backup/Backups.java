@@ -7,6 +7,7 @@ import io.kvasir.jobs.Jobs;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
@@ -179,7 +180,8 @@ public final class Backups implements AutoCloseable {
                             context.tables()
                                     .describe(name.value(), caller)
                                     .filter(table ->
-                                            table.isServing() && !LiveTable.isSystem(table.name()))
+                                            table.isServing()
+                                                    && !SystemTableNames.contains(table.name()))
                                     .ifPresent(all::add));
             after = page.lastEvaluatedTable();
         } while (after.isPresent());

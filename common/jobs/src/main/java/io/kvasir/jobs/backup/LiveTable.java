@@ -1,6 +1,5 @@
 package io.kvasir.jobs.backup;
 
-import io.kvasir.jobs.TableJobStore;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
@@ -44,9 +43,5 @@ public record LiveTable(
 
     boolean isServing() {
         return !isDeleting() && definition.getState() != TableState.CREATING;
-    }
-
-    static boolean isSystem(String name) {
-        return name.equals(TableJobStore.TABLE.value()) || name.equals("kvasir.groups");
     }
 }

@@ -13,6 +13,7 @@ import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.model.table.managed.RestoreSummary;
@@ -63,7 +64,7 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
             throw new RequestFailedException(
                     ErrorCode.TABLE_ALREADY_EXISTS, "Table already exists: " + target);
         }
-        if (LiveTable.isSystem(target)) {
+        if (SystemTableNames.contains(target)) {
             throw new InvalidArgumentException("the table name " + target + " is reserved");
         }
         RestorePoint point = points.resolve(request.getSource(), caller.deadline());

@@ -8,9 +8,9 @@ import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
-import io.kvasir.jobs.TableJobStore;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.BackupJobState;
 import io.kvasir.proto.internal.v1.BackupManifest;
@@ -126,7 +126,7 @@ class PeriodicChecksTest {
     private ClusterMap map() {
         return ClusterMap.EMPTY
                 .with(ClusterCodec.fromWire(orders.build()))
-                .with(ClusterCodec.fromWire(table(TableJobStore.TABLE.value(), 2).build()));
+                .with(ClusterCodec.fromWire(table(SystemTableNames.JOBS.value(), 2).build()));
     }
 
     private String newId() {

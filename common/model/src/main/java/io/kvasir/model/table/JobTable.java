@@ -6,7 +6,7 @@ import io.kvasir.model.error.RequestFailedException;
 /// The system table in which routers keep their jobs. Its items drive restores and replication, so
 /// clients can only read it, and `ListTables` omits it.
 public final class JobTable {
-    public static final TableName NAME = new TableName("kvasir.jobs");
+    public static final TableName NAME = SystemTableNames.JOBS;
 
     private JobTable() {}
 

@@ -12,6 +12,7 @@ import io.kvasir.model.item.AttributeValue.StringValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.routing.Caller;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// A group state store in the ordinary table `kvasir.groups`, which is created when the first group
 /// begins. Its methods block, so call them from virtual threads.
 final class StoredGroupStates implements GroupStates {
-    static final TableName TABLE = new TableName("kvasir.groups");
+    static final TableName TABLE = SystemTableNames.GROUPS;
 
     private static final String GROUP = "group";
     private static final String ENTRY = "entry";
