@@ -1,5 +1,6 @@
 package io.kvasir.jobs.backup;
 
+import io.kvasir.jobs.TableSetting;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.Index;
 import io.kvasir.proto.v1.IndexScope;
@@ -8,18 +9,12 @@ import io.kvasir.proto.v1.RestoreTableRequest;
 import io.kvasir.proto.v1.Table;
 import io.kvasir.proto.v1.TableSettings;
 
-/// The definition of a restored table. TTL stays off, because it would delete what was just
-/// recovered.
+/// The definition of a restored table.
 final class RestoredDefinition {
     private RestoredDefinition() {}
 
     static CreateTableRequest of(Table source, RestoreTableRequest request) {
-        TableSettings.Builder settings =
-                source.getSettings().toBuilder()
-                        .clearDeletionProtection()
-                        .clearTimeToLiveAttribute()
-                        .clearResourcePolicy()
-                        .clearThroughput();
+        TableSettings.Builder settings = TableSetting.forRestore(source.getSettings());
         if (request.hasProvisioned()) {
             settings.setProvisioned(request.getProvisioned());
         } else if (request.hasOnDemand()) {

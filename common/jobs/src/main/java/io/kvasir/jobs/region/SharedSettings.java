@@ -6,6 +6,7 @@ import static io.kvasir.model.table.SharedSettingNames.INDEX_CAPACITY;
 import static io.kvasir.model.table.SharedSettingNames.STREAM;
 import static io.kvasir.model.table.SharedSettingNames.TTL;
 
+import io.kvasir.jobs.TableSetting;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.model.table.managed.Replication;
@@ -240,8 +241,7 @@ final class SharedSettings {
                 .toList();
     }
 
-    /// The definition of a new replica. Of the regional settings, it gets the table class,
-    /// encryption and throughput settings.
+    /// The definition of a new replica.
     static CreateTableRequest definition(LocalReplica replica) {
         Table table = ClusterCodec.toWire(replica.table());
         CreateTableRequest.Builder definition =
@@ -250,10 +250,7 @@ final class SharedSettings {
                         .setKeySchema(table.getKeySchema())
                         .addAllIndexes(indexes(table))
                         .setSettings(
-                                table.getSettings().toBuilder()
-                                        .clearTags()
-                                        .clearDeletionProtection()
-                                        .clearResourcePolicy()
+                                TableSetting.forNewReplica(table.getSettings())
                                         .setTimeToLiveAttribute(timeToLiveAttribute(table)));
         StreamChange stream = stream(table).getStreamChange();
         return (stream.hasEnable() ? definition.setStream(stream.getEnable()) : definition).build();
