@@ -114,7 +114,7 @@ final class RoutedBulkStorage implements BulkStorage {
                 inFlight.add(
                         new Sent(
                                 new Pending(held, next.first),
-                                new LeadingPartRun<>(execution, call, deadline).run(held)));
+                                new LeadingPartRun<>(execution, call, held, deadline).run()));
                 continue;
             }
             Sent sent = inFlight.remove();
@@ -183,7 +183,7 @@ final class RoutedBulkStorage implements BulkStorage {
     }
 
     private <Q, R> Part<R> send(Call<Q, R> call, KeyRange range, Deadline deadline) {
-        return BlockingWait.await(new LeadingPartRun<>(execution, call, deadline).run(range));
+        return BlockingWait.await(new LeadingPartRun<>(execution, call, range, deadline).run());
     }
 
     private static Optional<KeyRange> from(@Nullable Bytes start, KeyRange range) {

@@ -3,6 +3,7 @@ package io.kvasir.routing.execute;
 import io.grpc.Deadline;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.proto.Errors;
@@ -144,18 +145,17 @@ public final class Execution {
         return events;
     }
 
-    void report(Throwable bug) {
+    /// Logs a bug, and returns the failure that the caller receives for it.
+    RequestFailure internalError(Throwable thrown) {
+        Throwable bug = Errors.cause(thrown);
         LOG.error("A request failed with an internal error in the routing core", bug);
+        return RequestFailure.of(ErrorCode.INTERNAL, "internal error: " + bug.getClass().getName());
     }
 
     /// Converts a failure to the exception that the caller receives.
     public RequestFailedException failure(Throwable thrown) {
-        Throwable cause = Errors.cause(thrown);
-        if (cause instanceof RequestFailedException failed) {
-            return failed;
-        }
-        report(cause);
-        return new RequestFailedException(
-                ErrorCode.INTERNAL, "internal error: " + cause.getClass().getName());
+        return Errors.cause(thrown) instanceof RequestFailedException failed
+                ? failed
+                : new RequestFailedException(internalError(thrown));
     }
 }

@@ -17,10 +17,10 @@ import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.request.Consistency;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// A run of key reads that share their options and projection.
@@ -81,7 +81,7 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
     }
 
     @Override
-    protected Retry<Read, ReadResponse> settle(
+    protected Optional<Retry<Read>> settle(
             Partition partition, ReadResponse reply, List<Read> reads) {
         if (reply.getItemsCount() != reads.size()) {
             throw new IllegalStateException(
@@ -103,18 +103,12 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
                                             ErrorCode.TABLE_NOT_FOUND, "the table was deleted"))
                             : new ReadOutcome.Done(item, partition.id(), partition.epoch(), reply));
         }
-        return new Retry<>(
-                List.of(), new Attempt.Failed<>(RequestFailure.of(ErrorCode.REJECTED, ""), false));
+        return Optional.empty();
     }
 
     @Override
     protected boolean mayRetry(Read read, RequestFailure failure) {
-        return mayRetry(failure);
-    }
-
-    /// Throttled reads are not retried here: the caller backs off, holding no resources.
-    public static boolean mayRetry(RequestFailure failure) {
-        return failure.code() != ErrorCode.THROTTLED && RetryRules.mayRetry(failure, Repeat.SAFE);
+        return RetryRules.mayRetryRead(failure);
     }
 
     @Override

@@ -92,7 +92,7 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
     }
 
     @Override
-    protected Retry<Write, WriteResponse> settle(
+    protected Optional<Retry<Write>> settle(
             Partition partition, WriteResponse reply, List<Write> writes) {
         if (reply.getResultsCount() != writes.size()) {
             throw new IllegalStateException(
@@ -101,7 +101,7 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
                             + reply.getResultsCount());
         }
         List<Write> again = new ArrayList<>();
-        RequestFailure reason = RequestFailure.of(ErrorCode.REJECTED, "");
+        RequestFailure reason = null;
         for (int i = 0; i < writes.size(); i++) {
             Write write = writes.get(i);
             WriteResult result = reply.getResults(i);
@@ -119,7 +119,7 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
                 fail(write, failure);
             }
         }
-        return new Retry<>(again, new Attempt.Failed<>(reason, false));
+        return reason == null ? Optional.empty() : Optional.of(new Retry<>(again, reason));
     }
 
     /// Throttled writes are not retried here: the caller backs off, holding no resources.

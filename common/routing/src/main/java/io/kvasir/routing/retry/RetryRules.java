@@ -62,6 +62,11 @@ public final class RetryRules {
         };
     }
 
+    /// Throttled reads are not retried by routers: the caller backs off, holding no resources.
+    public static boolean mayRetryRead(RequestFailure failure) {
+        return failure.code() != ErrorCode.THROTTLED && mayRetry(failure, Repeat.SAFE);
+    }
+
     /// The failure that a request ends with, given that an earlier attempt may have had an effect.
     public static RequestFailure last(RequestFailure failure, boolean mayHaveHadEffect) {
         boolean told =

@@ -18,6 +18,7 @@ import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.retry.RetryRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -104,7 +105,7 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     }
 
     @Override
-    protected Retry<Load, LoadResponse> settle(
+    protected Optional<Retry<Load>> settle(
             Partition partition, LoadResponse reply, List<Load> loads) {
         List<Load> again = new ArrayList<>();
         for (int i = 0; i < loads.size(); i++) {
@@ -115,8 +116,9 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
                 ended();
             }
         }
-        return new Retry<>(
-                again, new Attempt.Failed<>(execution.calls().failure(reply.getError()), false));
+        return again.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Retry<>(again, execution.calls().failure(reply.getError())));
     }
 
     @Override

@@ -1,11 +1,10 @@
 package io.kvasir.routing.execute.call;
 
 import io.kvasir.model.error.RequestFailure;
-import io.kvasir.model.partition.Partition;
 
 /// The result of one attempt at one partition.
 public sealed interface Attempt<R> {
-    record Answered<R>(R reply, Partition partition) implements Attempt<R> {}
+    record Answered<R>(R reply) implements Attempt<R> {}
 
     /// @param redirected a better target is known, so the next attempt needs no backoff
     record Failed<R>(RequestFailure failure, boolean redirected) implements Attempt<R> {}

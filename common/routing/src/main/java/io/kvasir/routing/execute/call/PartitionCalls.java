@@ -479,7 +479,7 @@ public final class PartitionCalls {
                 if (sent.write()) {
                     recentWrites.add(partition.id());
                 }
-                yield new Attempt.Answered<>(answered.reply(), partition);
+                yield new Attempt.Answered<>(answered.reply());
             }
             case CallResult.Failed<R> failed -> {
                 Status.Code code = failed.status().getStatus().getCode();

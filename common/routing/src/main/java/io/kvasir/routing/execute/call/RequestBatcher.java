@@ -411,9 +411,7 @@ final class RequestBatcher<Q, R> {
             return;
         }
         for (int i = 0; i < calls.size(); i++) {
-            calls.get(i)
-                    .reply()
-                    .complete(new Attempt.Answered<>(parts.get(i), answered.partition()));
+            calls.get(i).reply().complete(new Attempt.Answered<>(parts.get(i)));
         }
     }
 

@@ -15,6 +15,9 @@ public final class RetrySchedule {
     static final int REDIRECTS_WITHOUT_PAUSE_MAX = 2;
     public static final long GIVE_UP = -1;
 
+    /// INTERNAL indicates a bug rather than a transient state, so a few attempts suffice.
+    private static final int INTERNAL_RETRIES_MAX = 3;
+
     private final Backoff backoff;
     private final RandomGenerator random;
     private int failures;
@@ -39,8 +42,12 @@ public final class RetrySchedule {
         return failures;
     }
 
-    /// Nanoseconds to wait before the next attempt, or `GIVE_UP` if the deadline comes first.
+    /// Nanoseconds to wait before the next attempt, or `GIVE_UP` if the deadline comes first or an
+    /// internal error persists.
     public long next(Attempt.Failed<?> failed, Deadline deadline) {
+        if (failed.failure().code() == ErrorCode.INTERNAL && failures >= INTERNAL_RETRIES_MAX) {
+            return GIVE_UP;
+        }
         if (failed.failure().code() != ErrorCode.DEADLINE_EXCEEDED) {
             reason = failed.failure();
         }

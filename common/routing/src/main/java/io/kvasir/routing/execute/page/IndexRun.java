@@ -39,7 +39,7 @@ final class IndexRun {
                         scan.range(),
                         index.pointers(),
                         scan.backward(),
-                        range -> PartRead.first(execution, range, scan.backward()));
+                        range -> PartRead.first(execution.cache().map(), range, scan.backward()));
     }
 
     /// @return completes with a page or a `RequestFailedException`

@@ -100,7 +100,7 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
     }
 
     @Override
-    protected Retry<Part, TransactResponse> settle(
+    protected Optional<Retry<Part>> settle(
             Partition partition, TransactResponse reply, List<Part> group) {
         note(reply, group);
         for (int i = 0; i < group.size(); i++) {
@@ -112,8 +112,7 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
                                     ? Optional.of(reply.getActions(i))
                                     : Optional.empty()));
         }
-        return new Retry<>(
-                List.of(), new Attempt.Failed<>(RequestFailure.of(ErrorCode.REJECTED, ""), false));
+        return Optional.empty();
     }
 
     /// Updates `CommittedItems` before the outcome is reported, so that later reads cannot miss an

@@ -2,6 +2,7 @@ package io.kvasir.routing.execute.stream;
 
 import io.grpc.Deadline;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.partition.Partition;
 import io.kvasir.proto.internal.v1.ChangedKeysRequest;
 import io.kvasir.proto.internal.v1.ChangedKeysResponse;
 import io.kvasir.proto.internal.v1.ListShardsRequest;
@@ -10,19 +11,22 @@ import io.kvasir.proto.internal.v1.PartitionRef;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
 import io.kvasir.proto.internal.v1.ReadChangesResponse;
 import io.kvasir.routing.execute.Execution;
-import io.kvasir.routing.execute.call.AttemptTimeouts;
+import io.kvasir.routing.execute.RangeFanOut;
+import io.kvasir.routing.execute.call.Attempt;
+import io.kvasir.routing.execute.call.PartitionCalls;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// A client for requests about changes to all partitions of a key range. Futures fail with a
 /// `RequestFailedException` if a partition does not respond in time.
 public final class StreamCalls {
     private final Execution execution;
+    private final PartitionCalls calls;
 
     public StreamCalls(Execution execution) {
         this.execution = execution;
+        this.calls = execution.calls();
     }
 
     /// The number of partitions that overlap a range, according to the cached map.
@@ -35,40 +39,18 @@ public final class StreamCalls {
     /// @param request without the partition
     public CompletableFuture<List<ListShardsResponse>> shards(
             KeyRange keys, ListShardsRequest request, Deadline deadline) {
-        return new FanOutRun<ListShardsResponse>(
-                        execution,
-                        keys,
-                        (partition, failures) ->
-                                execution
-                                        .calls()
-                                        .shards(
-                                                partition,
-                                                request.toBuilder()
-                                                        .setPartition(
-                                                                execution.calls().ref(partition))
-                                                        .build(),
-                                                until(0, failures, deadline),
-                                                failures),
+        return new FanOut<>(
+                        calls::shards,
+                        ref -> request.toBuilder().setPartition(ref).build(),
+                        0,
                         deadline)
-                .run();
+                .run(keys);
     }
 
     /// Lists the keys that changed, for a cache, from the partitions' leaders.
     public CompletableFuture<List<ChangedKeysResponse>> changedKeys(
             KeyRange keys, Function<PartitionRef, ChangedKeysRequest> request, Deadline deadline) {
-        return new FanOutRun<ChangedKeysResponse>(
-                        execution,
-                        keys,
-                        (partition, failures) ->
-                                execution
-                                        .calls()
-                                        .changedKeys(
-                                                partition,
-                                                request.apply(execution.calls().ref(partition)),
-                                                until(0, failures, deadline),
-                                                failures),
-                        deadline)
-                .run();
+        return new FanOut<>(calls::changedKeys, request, 0, deadline).run(keys);
     }
 
     /// Reads changes from any replica of each partition.
@@ -76,28 +58,56 @@ public final class StreamCalls {
     /// @param request without the partition
     public CompletableFuture<List<ReadChangesResponse>> changes(
             KeyRange keys, ReadChangesRequest request, Deadline deadline) {
-        return new FanOutRun<ReadChangesResponse>(
-                        execution,
-                        keys,
-                        (partition, failures) ->
-                                execution
-                                        .calls()
-                                        .changes(
-                                                partition,
-                                                request.toBuilder()
-                                                        .setPartition(
-                                                                execution.calls().ref(partition))
-                                                        .build(),
-                                                until(request.getWaitMs(), failures, deadline),
-                                                failures),
+        return new FanOut<>(
+                        calls::changes,
+                        ref -> request.toBuilder().setPartition(ref).build(),
+                        request.getWaitMs(),
                         deadline)
-                .run();
+                .run(keys);
     }
 
-    /// @param waitMillis how long the node itself may wait
-    private Deadline until(int waitMillis, int failures, Deadline deadline) {
-        return AttemptTimeouts.of(execution.timeouts().range(), failures, deadline)
-                .offset(waitMillis, TimeUnit.MILLISECONDS)
-                .minimum(deadline);
+    /// A method of `PartitionCalls`.
+    private interface Call<Q, R> {
+        CompletableFuture<Attempt<R>> send(
+                Partition partition, Q request, Deadline deadline, int failures);
+    }
+
+    private final class FanOut<Q, R> extends RangeFanOut<R> {
+        private final Call<Q, R> call;
+        private final Function<PartitionRef, Q> request;
+        private final int waitMillis;
+
+        /// @param waitMillis how long the node itself may wait
+        FanOut(
+                Call<Q, R> call,
+                Function<PartitionRef, Q> request,
+                int waitMillis,
+                Deadline deadline) {
+            super(execution, deadline);
+            this.call = call;
+            this.request = request;
+            this.waitMillis = waitMillis;
+        }
+
+        CompletableFuture<List<R>> run(KeyRange keys) {
+            return run(List.of(part(keys)));
+        }
+
+        private Part part(KeyRange keys) {
+            return new Part(keys) {
+                @Override
+                protected void sendTo(Partition partition) {
+                    Q sent = request.apply(calls.ref(partition));
+                    onResponse(
+                            call.send(partition, sent, rangeDeadline(waitMillis), failures()),
+                            this::complete);
+                }
+
+                @Override
+                protected Part remainder(KeyRange rest) {
+                    return part(rest);
+                }
+            };
+        }
     }
 }

@@ -533,7 +533,7 @@ class RequestBatcherTest {
             reply.addResults(
                     WriteResult.newBuilder().setNewSizeBytes(operation.getPut().getSizeBytes()));
         }
-        one.reply().complete(new Attempt.Answered<>(reply.build(), one.partition()));
+        one.reply().complete(new Attempt.Answered<>(reply.build()));
     }
 
     private static List<Integer> sizes(CompletableFuture<Attempt<WriteResponse>> reply) {

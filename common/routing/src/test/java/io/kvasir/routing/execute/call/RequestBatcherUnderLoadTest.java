@@ -76,9 +76,7 @@ class RequestBatcherUnderLoadTest {
         WriteResponse.Builder response = WriteResponse.newBuilder();
         request.getOperationsList()
                 .forEach(_ -> response.addResults(WriteResult.getDefaultInstance()));
-        after(
-                CALL_NANOS,
-                () -> reply.complete(new Attempt.Answered<>(response.build(), partition)));
+        after(CALL_NANOS, () -> reply.complete(new Attempt.Answered<>(response.build())));
         return reply;
     }
 

@@ -44,7 +44,7 @@ class SharedReadsTest {
             ReadResponse.Builder result,
             CompletableFuture<Attempt<ReadResponse>> reply) {
         void respond() {
-            reply.complete(new Attempt.Answered<>(result.build(), PARTITION));
+            reply.complete(new Attempt.Answered<>(result.build()));
         }
     }
 

@@ -167,7 +167,7 @@ final class WaveGateTest {
                 busyUntilNanos = Math.max(busyUntilNanos, now) + 5 * MILLI;
                 simulation.scheduleNanos(
                         busyUntilNanos - now,
-                        () -> reply.complete(new Attempt.Answered<>(response, partition)));
+                        () -> reply.complete(new Attempt.Answered<>(response)));
             }
             return reply;
         }
