@@ -10,7 +10,7 @@ import io.kvasir.model.table.TableChange;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.request.TransactWrite;
-import io.kvasir.routing.transaction.TransactionOutcome;
+import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.testkit.history.Action;
 import io.kvasir.testkit.history.Result;
 import java.util.List;

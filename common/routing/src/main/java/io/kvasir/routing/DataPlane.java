@@ -15,9 +15,9 @@ import io.kvasir.routing.request.Scan;
 import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactGetReply;
 import io.kvasir.routing.request.TransactWrite;
+import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.routing.request.UpdateItem;
 import io.kvasir.routing.request.WriteReply;
-import io.kvasir.routing.transaction.TransactionOutcome;
 import java.util.concurrent.CompletableFuture;
 
 /// The API for item operations. A future completes with its result or a `RequestFailedException`,

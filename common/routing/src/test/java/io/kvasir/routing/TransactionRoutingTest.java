@@ -11,7 +11,7 @@ import io.kvasir.model.table.ItemKeys;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactRequest.StepCase;
 import io.kvasir.routing.request.TransactWrite;
-import io.kvasir.routing.transaction.TransactionOutcome;
+import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.testkit.cluster.FakeCluster;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

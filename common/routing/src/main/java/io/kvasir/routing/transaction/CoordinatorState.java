@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.internal.v1.TransactionId;
-import io.kvasir.routing.transaction.TransactionOutcome.Failed;
+import io.kvasir.routing.request.TransactionOutcome;
+import io.kvasir.routing.request.TransactionOutcome.Failed;
 import java.util.ArrayList;
 import java.util.List;
 

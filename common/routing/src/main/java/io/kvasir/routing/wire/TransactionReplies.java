@@ -11,7 +11,7 @@ import io.kvasir.proto.v1.TransactWriteResponse;
 import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactGetReply;
 import io.kvasir.routing.request.TransactWrite;
-import io.kvasir.routing.transaction.TransactionOutcome;
+import io.kvasir.routing.request.TransactionOutcome;
 
 /// An encoder of transaction outcomes as `kvasir.v1.Data` responses.
 public final class TransactionReplies {

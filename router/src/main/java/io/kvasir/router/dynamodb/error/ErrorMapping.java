@@ -3,7 +3,7 @@ package io.kvasir.router.dynamodb.error;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.router.dynamodb.error.DynamoDbError.CancellationReason;
-import io.kvasir.routing.transaction.TransactionOutcome;
+import io.kvasir.routing.request.TransactionOutcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -5,7 +5,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.error.ErrorMapping;
-import io.kvasir.routing.transaction.TransactionOutcome;
+import io.kvasir.routing.request.TransactionOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.kvasir.routing.transaction;
+package io.kvasir.routing.request;
 
 import io.kvasir.model.capacity.CapacityUnits;
 import io.kvasir.model.error.CancellationReason;
