@@ -60,7 +60,7 @@ final class Batches {
     }
 
     CompletableFuture<BatchGetReply> get(BatchGet request, Deadline deadline) {
-        int keys = request.tables().stream().mapToInt(table -> table.keys().size()).sum();
+        int keys = request.parts().stream().mapToInt(table -> table.keys().size()).sum();
         if (keys < 1 || keys > Limits.BATCH_GET_KEYS_MAX) {
             throw new InvalidArgumentException(
                     "A batch get has "
@@ -68,7 +68,7 @@ final class Batches {
                             + " keys; it must have 1 to "
                             + Limits.BATCH_GET_KEYS_MAX);
         }
-        List<TableName> names = request.tables().stream().map(KeysOfTable::table).toList();
+        List<TableName> names = request.parts().stream().map(KeysOfTable::table).toList();
         return tables(names, deadline).thenCompose(tables -> get(request, tables, deadline));
     }
 
@@ -90,7 +90,7 @@ final class Batches {
         Set<Bytes> seen = new HashSet<>();
         List<CompletableFuture<List<ReadOutcome>>> parts = new ArrayList<>();
         List<List<KeyRead>> prepared = new ArrayList<>();
-        for (KeysOfTable keys : request.tables()) {
+        for (KeysOfTable keys : request.parts()) {
             Table table = Objects.requireNonNull(tables.get(keys.table()));
             var projection = preparation.projection(table, keys.projection(), keys.substitutions());
             prepared.add(reads(table, keys, projection, seen));
@@ -123,7 +123,7 @@ final class Batches {
         long bytes = 0;
         long encodedBytes = 0;
         for (int t = 0; t < outcomes.size(); t++) {
-            KeysOfTable keys = request.tables().get(t);
+            KeysOfTable keys = request.parts().get(t);
             List<EncodedItem> items = new ArrayList<>();
             List<Item> rest = new ArrayList<>();
             double unitsOfTable = 0;

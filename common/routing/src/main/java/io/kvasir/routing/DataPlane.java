@@ -5,6 +5,7 @@ import io.kvasir.routing.request.BatchGet;
 import io.kvasir.routing.request.BatchGetReply;
 import io.kvasir.routing.request.BatchWrite;
 import io.kvasir.routing.request.BatchWriteReply;
+import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.GetReply;
@@ -26,27 +27,51 @@ import java.util.concurrent.CompletableFuture;
 /// Futures complete on I/O threads, so callbacks must not block: wait on a virtual thread, or
 /// switch to your own executor.
 public interface DataPlane {
-    CompletableFuture<GetReply> get(GetItem request, Caller caller);
+    /// Runs any request. The other methods are shorthands for this one.
+    <R> CompletableFuture<R> execute(DataRequest<R> request, Caller caller);
 
-    CompletableFuture<WriteReply> put(PutItem request, Caller caller);
+    default CompletableFuture<GetReply> get(GetItem request, Caller caller) {
+        return execute(request, caller);
+    }
 
-    CompletableFuture<WriteReply> update(UpdateItem request, Caller caller);
+    default CompletableFuture<WriteReply> put(PutItem request, Caller caller) {
+        return execute(request, caller);
+    }
 
-    CompletableFuture<WriteReply> delete(DeleteItem request, Caller caller);
+    default CompletableFuture<WriteReply> update(UpdateItem request, Caller caller) {
+        return execute(request, caller);
+    }
 
-    CompletableFuture<Page> query(Query request, Caller caller);
+    default CompletableFuture<WriteReply> delete(DeleteItem request, Caller caller) {
+        return execute(request, caller);
+    }
 
-    CompletableFuture<Page> scan(Scan request, Caller caller);
+    default CompletableFuture<Page> query(Query request, Caller caller) {
+        return execute(request, caller);
+    }
 
-    CompletableFuture<BatchGetReply> batchGet(BatchGet request, Caller caller);
+    default CompletableFuture<Page> scan(Scan request, Caller caller) {
+        return execute(request, caller);
+    }
 
-    CompletableFuture<BatchWriteReply> batchWrite(BatchWrite request, Caller caller);
+    default CompletableFuture<BatchGetReply> batchGet(BatchGet request, Caller caller) {
+        return execute(request, caller);
+    }
+
+    default CompletableFuture<BatchWriteReply> batchWrite(BatchWrite request, Caller caller) {
+        return execute(request, caller);
+    }
 
     /// Applies all actions or none, serializably.
-    CompletableFuture<TransactionOutcome> transactWrite(TransactWrite request, Caller caller);
+    default CompletableFuture<TransactionOutcome> transactWrite(
+            TransactWrite request, Caller caller) {
+        return execute(request, caller);
+    }
 
     /// Reads a consistent snapshot of the items. Fails with TRANSACTION_CONFLICT under contention.
-    CompletableFuture<TransactGetReply> transactGet(TransactGet request, Caller caller);
+    default CompletableFuture<TransactGetReply> transactGet(TransactGet request, Caller caller) {
+        return execute(request, caller);
+    }
 
     /// Waits for a future of this interface, for callers on virtual threads.
     ///

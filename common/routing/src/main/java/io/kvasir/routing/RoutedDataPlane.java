@@ -28,11 +28,10 @@ import io.kvasir.routing.execute.page.RangeScan;
 import io.kvasir.routing.prepare.PagePreparation;
 import io.kvasir.routing.prepare.Preparation;
 import io.kvasir.routing.request.BatchGet;
-import io.kvasir.routing.request.BatchGetReply;
 import io.kvasir.routing.request.BatchWrite;
-import io.kvasir.routing.request.BatchWriteReply;
 import io.kvasir.routing.request.ByIndex;
 import io.kvasir.routing.request.Consistency;
+import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetItem;
@@ -44,9 +43,7 @@ import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.ReplyInfo;
 import io.kvasir.routing.request.Scan;
 import io.kvasir.routing.request.TransactGet;
-import io.kvasir.routing.request.TransactGetReply;
 import io.kvasir.routing.request.TransactWrite;
-import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.routing.request.UpdateItem;
 import io.kvasir.routing.request.WriteReply;
 import io.kvasir.routing.session.SessionToken;
@@ -57,7 +54,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// A `DataPlane` that routes requests to the partitions that hold their keys.
 final class RoutedDataPlane implements DataPlane {
@@ -90,96 +86,68 @@ final class RoutedDataPlane implements DataPlane {
     }
 
     @Override
-    public CompletableFuture<GetReply> get(GetItem request, Caller caller) {
-        return withTable(
-                request.table(),
-                caller.deadline(),
-                table ->
-                        execution
-                                .read(List.of(preparation.get(table, request)), caller.deadline())
-                                .thenApply(
-                                        outcomes -> reply(outcomes.getFirst(), request.options())));
+    @SuppressWarnings("unchecked") // Each case returns the reply type of its request.
+    public <R> CompletableFuture<R> execute(DataRequest<R> request, Caller caller) {
+        CompletableFuture<R> reply;
+        try {
+            reply = (CompletableFuture<R>) route(request, caller.deadline());
+        } catch (RuntimeException e) {
+            reply = CompletableFuture.failedFuture(e);
+        }
+        return reply.exceptionallyCompose(
+                thrown -> CompletableFuture.failedFuture(asFailure(thrown)));
     }
 
-    @Override
-    public CompletableFuture<WriteReply> put(PutItem request, Caller caller) {
-        return withTable(
-                request.table(),
-                caller.deadline(),
-                table -> write(preparation.put(table, request), caller.deadline()));
+    private CompletableFuture<?> route(DataRequest<?> request, Deadline deadline) {
+        return switch (request) {
+            case GetItem get ->
+                    withTable(get.table(), deadline, table -> get(table, get, deadline));
+            case PutItem put ->
+                    withTable(
+                            put.table(),
+                            deadline,
+                            table -> write(preparation.put(table, put), deadline));
+            case UpdateItem update ->
+                    withTable(
+                            update.table(),
+                            deadline,
+                            table -> write(preparation.update(table, update), deadline));
+            case DeleteItem delete ->
+                    withTable(
+                            delete.table(),
+                            deadline,
+                            table -> write(preparation.delete(table, delete), deadline));
+            case Query query ->
+                    withTable(query.table(), deadline, table -> query(table, query, deadline));
+            case Scan scan ->
+                    withTable(scan.table(), deadline, table -> scan(table, scan, deadline));
+            case BatchGet batch -> batches.get(batch, deadline);
+            case BatchWrite batch -> batches.write(batch, deadline);
+            case TransactGet transaction -> transactions.get(transaction, deadline);
+            case TransactWrite transaction -> transactions.write(transaction, deadline);
+        };
     }
 
-    @Override
-    public CompletableFuture<WriteReply> update(UpdateItem request, Caller caller) {
-        return withTable(
-                request.table(),
-                caller.deadline(),
-                table -> write(preparation.update(table, request), caller.deadline()));
+    private CompletableFuture<GetReply> get(Table table, GetItem request, Deadline deadline) {
+        return execution
+                .read(List.of(preparation.get(table, request)), deadline)
+                .thenApply(outcomes -> reply(outcomes.getFirst(), request.options()));
     }
 
-    @Override
-    public CompletableFuture<WriteReply> delete(DeleteItem request, Caller caller) {
-        return withTable(
-                request.table(),
-                caller.deadline(),
-                table -> write(preparation.delete(table, request), caller.deadline()));
+    private CompletableFuture<Page> query(Table table, Query request, Deadline deadline) {
+        ItemOrder order = order(table, request.index());
+        boolean skipBarrier = request.index().filter(ByIndex::skipBarrier).isPresent();
+        return page(
+                order, pages.query(order, request), request.page().read(), skipBarrier, deadline);
     }
 
-    @Override
-    public CompletableFuture<Page> query(Query request, Caller caller) {
-        return withTable(
-                request.table(),
-                caller.deadline(),
-                table -> {
-                    ItemOrder order = order(table, request.index());
-                    return page(
-                            order,
-                            pages.query(order, request),
-                            request.page().read(),
-                            request.index().filter(ByIndex::skipBarrier).isPresent(),
-                            caller.deadline());
-                });
-    }
-
-    @Override
-    public CompletableFuture<Page> scan(Scan request, Caller caller) {
-        return withTable(
-                request.table(),
-                caller.deadline(),
-                table -> {
-                    ItemOrder order = order(table, request.index());
-                    return page(
-                            order,
-                            pages.scan(order, request),
-                            request.page().read(),
-                            false,
-                            caller.deadline());
-                });
+    private CompletableFuture<Page> scan(Table table, Scan request, Deadline deadline) {
+        ItemOrder order = order(table, request.index());
+        return page(order, pages.scan(order, request), request.page().read(), false, deadline);
     }
 
     private static ItemOrder order(Table table, Optional<ByIndex> index) {
         return ItemOrder.of(table, index.map(ByIndex::index));
-    }
-
-    @Override
-    public CompletableFuture<BatchGetReply> batchGet(BatchGet request, Caller caller) {
-        return caught(() -> batches.get(request, caller.deadline()));
-    }
-
-    @Override
-    public CompletableFuture<BatchWriteReply> batchWrite(BatchWrite request, Caller caller) {
-        return caught(() -> batches.write(request, caller.deadline()));
-    }
-
-    @Override
-    public CompletableFuture<TransactionOutcome> transactWrite(
-            TransactWrite request, Caller caller) {
-        return caught(() -> transactions.write(request, caller.deadline()));
-    }
-
-    @Override
-    public CompletableFuture<TransactGetReply> transactGet(TransactGet request, Caller caller) {
-        return caught(() -> transactions.get(request, caller.deadline()));
     }
 
     static ReadMode mode(ReadOptions options) {
@@ -305,12 +273,11 @@ final class RoutedDataPlane implements DataPlane {
 
     private <T> CompletableFuture<T> withTable(
             TableName name, Deadline deadline, Function<Table, CompletableFuture<T>> request) {
-        return caught(() ->
-                catalog.serving(name, deadline)
-                        .thenCompose(table ->
-                                request.apply(table)
-                                        .exceptionallyCompose(thrown ->
-                                                again(table, thrown, deadline, request))));
+        return catalog.serving(name, deadline)
+                .thenCompose(table ->
+                        request.apply(table)
+                                .exceptionallyCompose(
+                                        thrown -> again(table, thrown, deadline, request)));
     }
 
     /// Retries a request that a node rejected because its table or index was deleted, if a new one
@@ -329,18 +296,6 @@ final class RoutedDataPlane implements DataPlane {
                         table.equals(known)
                                 ? CompletableFuture.failedFuture(thrown)
                                 : request.apply(table));
-    }
-
-    /// Reports every failure as a `RequestFailedException` in the future, and never throws.
-    private static <T> CompletableFuture<T> caught(Supplier<CompletableFuture<T>> request) {
-        CompletableFuture<T> future;
-        try {
-            future = request.get();
-        } catch (RuntimeException e) {
-            future = CompletableFuture.failedFuture(e);
-        }
-        return future.exceptionallyCompose(
-                thrown -> CompletableFuture.failedFuture(asFailure(thrown)));
     }
 
     private static RequestFailedException asFailure(Throwable thrown) {

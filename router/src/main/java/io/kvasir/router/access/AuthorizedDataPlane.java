@@ -11,24 +11,18 @@ import io.kvasir.proto.Errors;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.request.BatchGet;
-import io.kvasir.routing.request.BatchGetReply;
 import io.kvasir.routing.request.BatchWrite;
-import io.kvasir.routing.request.BatchWriteReply;
 import io.kvasir.routing.request.ByIndex;
+import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.GetItem;
-import io.kvasir.routing.request.GetReply;
-import io.kvasir.routing.request.Page;
 import io.kvasir.routing.request.PutItem;
 import io.kvasir.routing.request.Query;
 import io.kvasir.routing.request.Scan;
 import io.kvasir.routing.request.TransactGet;
-import io.kvasir.routing.request.TransactGetReply;
 import io.kvasir.routing.request.TransactWrite;
-import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.routing.request.UpdateItem;
 import io.kvasir.routing.request.WriteOptions;
-import io.kvasir.routing.request.WriteReply;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -37,81 +31,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// A data plane that authorizes each request as a whole before any part of it runs. It stands above
 /// the cache and above the merging of reads, so results are shared only between authorized callers.
 record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implements DataPlane {
     @Override
-    public CompletableFuture<GetReply> get(GetItem request, Caller caller) {
-        return authorized(caller, checks -> checks.get(request), () -> data.get(request, caller));
-    }
-
-    @Override
-    public CompletableFuture<WriteReply> put(PutItem request, Caller caller) {
-        return authorized(caller, checks -> checks.put(request), () -> data.put(request, caller));
-    }
-
-    @Override
-    public CompletableFuture<WriteReply> update(UpdateItem request, Caller caller) {
-        return authorized(
-                caller, checks -> checks.update(request), () -> data.update(request, caller));
-    }
-
-    @Override
-    public CompletableFuture<WriteReply> delete(DeleteItem request, Caller caller) {
-        return authorized(
-                caller, checks -> checks.delete(request), () -> data.delete(request, caller));
-    }
-
-    @Override
-    public CompletableFuture<Page> query(Query request, Caller caller) {
-        return authorized(
-                caller, checks -> checks.query(request), () -> data.query(request, caller));
-    }
-
-    @Override
-    public CompletableFuture<Page> scan(Scan request, Caller caller) {
-        return authorized(caller, checks -> checks.scan(request), () -> data.scan(request, caller));
-    }
-
-    @Override
-    public CompletableFuture<BatchGetReply> batchGet(BatchGet request, Caller caller) {
-        return authorized(
-                caller,
-                checks -> checks.each(request.tables(), checks::batchGet),
-                () -> data.batchGet(request, caller));
-    }
-
-    @Override
-    public CompletableFuture<BatchWriteReply> batchWrite(BatchWrite request, Caller caller) {
-        return authorized(
-                caller,
-                checks -> checks.batchWrite(request),
-                () -> data.batchWrite(request, caller));
-    }
-
-    @Override
-    public CompletableFuture<TransactionOutcome> transactWrite(
-            TransactWrite request, Caller caller) {
-        return authorized(
-                caller,
-                checks -> checks.each(request.actions(), checks::action),
-                () -> data.transactWrite(request, caller));
-    }
-
-    @Override
-    public CompletableFuture<TransactGetReply> transactGet(TransactGet request, Caller caller) {
-        return authorized(
-                caller,
-                checks -> checks.each(request.items(), checks::get),
-                () -> data.transactGet(request, caller));
-    }
-
-    private <R> CompletableFuture<R> authorized(
-            Caller caller,
-            Function<Checks, CompletableFuture<?>> checks,
-            Supplier<CompletableFuture<R>> request) {
+    public <R> CompletableFuture<R> execute(DataRequest<R> request, Caller caller) {
         if (!(caller.guard() instanceof RequestGuard guard)) {
             return CompletableFuture.failedFuture(
                     new RequestFailedException(
@@ -119,11 +44,11 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
                             caller.operation() + " has no authenticated caller"));
         }
         return CompletableFuture.completedFuture(new Checks(permissions, guard, caller))
-                .thenCompose(checks::apply)
+                .thenCompose(checks -> checks.of(request))
                 .exceptionally(thrown -> {
                     throw Errors.of(Errors.cause(thrown)).toException();
                 })
-                .thenCompose(_ -> request.get());
+                .thenCompose(_ -> data.execute(request, caller));
     }
 
     /// The checks of one request. Each completes normally if it passes.
@@ -131,6 +56,21 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
         /// No batch or transaction has more parts.
         private static final int PARTS_MAX =
                 Math.max(Limits.TRANSACTION_ACTIONS_MAX, Limits.BATCH_GET_KEYS_MAX);
+
+        CompletableFuture<?> of(DataRequest<?> request) {
+            return switch (request) {
+                case GetItem get -> get(get);
+                case PutItem put -> put(put);
+                case UpdateItem update -> update(update);
+                case DeleteItem delete -> delete(delete);
+                case Query query -> query(query);
+                case Scan scan -> scan(scan);
+                case BatchGet batch -> each(batch.parts(), this::batchGet);
+                case BatchWrite batch -> batchWrite(batch);
+                case TransactGet transaction -> each(transaction.items(), this::get);
+                case TransactWrite transaction -> each(transaction.actions(), this::action);
+            };
+        }
 
         /// Stops at the first denial.
         <T> CompletableFuture<?> each(

@@ -7,22 +7,16 @@ import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.cache.ReplyCache;
 import io.kvasir.routing.request.BatchGet;
-import io.kvasir.routing.request.BatchGetReply;
 import io.kvasir.routing.request.BatchWrite;
-import io.kvasir.routing.request.BatchWriteReply;
+import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.GetItem;
-import io.kvasir.routing.request.GetReply;
-import io.kvasir.routing.request.Page;
 import io.kvasir.routing.request.PutItem;
 import io.kvasir.routing.request.Query;
-import io.kvasir.routing.request.Scan;
-import io.kvasir.routing.request.TransactGet;
-import io.kvasir.routing.request.TransactGetReply;
+import io.kvasir.routing.request.ReadRequest;
 import io.kvasir.routing.request.TransactWrite;
-import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.routing.request.UpdateItem;
-import io.kvasir.routing.request.WriteReply;
+import io.kvasir.routing.request.WriteRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -52,59 +46,27 @@ public final class CachedDataPlane implements DataPlane {
     }
 
     @Override
-    public CompletableFuture<GetReply> get(GetItem request, Caller caller) {
-        return reads.get(request, caller);
+    @SuppressWarnings("unchecked") // Each case returns the reply type of its request.
+    public <R> CompletableFuture<R> execute(DataRequest<R> request, Caller caller) {
+        return (CompletableFuture<R>)
+                switch (request) {
+                    case GetItem get -> reads.get(get, caller);
+                    case Query query -> reads.query(query, caller);
+                    case BatchGet batch -> reads.batchGet(batch, caller);
+                    case ReadRequest<R> uncached -> data.execute(uncached, caller);
+                    case WriteRequest<R> write ->
+                            data.execute(write, caller).whenComplete((_, _) -> invalidate(write));
+                };
     }
 
-    @Override
-    public CompletableFuture<Page> query(Query request, Caller caller) {
-        return reads.query(request, caller);
-    }
-
-    @Override
-    public CompletableFuture<BatchGetReply> batchGet(BatchGet request, Caller caller) {
-        return reads.batchGet(request, caller);
-    }
-
-    @Override
-    public CompletableFuture<Page> scan(Scan request, Caller caller) {
-        return data.scan(request, caller);
-    }
-
-    @Override
-    public CompletableFuture<TransactGetReply> transactGet(TransactGet request, Caller caller) {
-        return data.transactGet(request, caller);
-    }
-
-    @Override
-    public CompletableFuture<WriteReply> put(PutItem request, Caller caller) {
-        return data.put(request, caller)
-                .whenComplete((_, _) -> invalidate(request.table(), request.item()::item));
-    }
-
-    @Override
-    public CompletableFuture<WriteReply> update(UpdateItem request, Caller caller) {
-        return data.update(request, caller)
-                .whenComplete((_, _) -> invalidate(request.table(), request::key));
-    }
-
-    @Override
-    public CompletableFuture<WriteReply> delete(DeleteItem request, Caller caller) {
-        return data.delete(request, caller)
-                .whenComplete((_, _) -> invalidate(request.table(), request::key));
-    }
-
-    @Override
-    public CompletableFuture<BatchWriteReply> batchWrite(BatchWrite request, Caller caller) {
-        return data.batchWrite(request, caller)
-                .whenComplete((_, _) -> request.entries().forEach(this::invalidate));
-    }
-
-    @Override
-    public CompletableFuture<TransactionOutcome> transactWrite(
-            TransactWrite request, Caller caller) {
-        return data.transactWrite(request, caller)
-                .whenComplete((_, _) -> request.actions().forEach(this::invalidate));
+    private void invalidate(WriteRequest<?> write) {
+        switch (write) {
+            case PutItem put -> invalidate(put.table(), put.item()::item);
+            case UpdateItem update -> invalidate(update.table(), update::key);
+            case DeleteItem delete -> invalidate(delete.table(), delete::key);
+            case BatchWrite batch -> batch.entries().forEach(this::invalidate);
+            case TransactWrite transaction -> transaction.actions().forEach(this::invalidate);
+        }
     }
 
     private void invalidate(BatchWrite.Entry entry) {
@@ -116,12 +78,9 @@ public final class CachedDataPlane implements DataPlane {
 
     private void invalidate(TransactWrite.Action action) {
         switch (action) {
-            case TransactWrite.Action.Put put ->
-                    invalidate(action.table(), put.request().item()::item);
-            case TransactWrite.Action.Update update ->
-                    invalidate(action.table(), update.request()::key);
-            case TransactWrite.Action.Delete delete ->
-                    invalidate(action.table(), delete.request()::key);
+            case TransactWrite.Action.Put put -> invalidate(put.request());
+            case TransactWrite.Action.Update update -> invalidate(update.request());
+            case TransactWrite.Action.Delete delete -> invalidate(delete.request());
             case TransactWrite.Action.Check _ -> {}
         }
     }

@@ -212,7 +212,7 @@ final class CachedReads {
     /// Uses the cache key by key, if it applies to all tables of the batch.
     CompletableFuture<BatchGetReply> batchGet(BatchGet request, Caller caller) {
         List<Cached> cached = new ArrayList<>();
-        for (KeysOfTable part : request.tables()) {
+        for (KeysOfTable part : request.parts()) {
             Cached table = cached(part.table(), part.options());
             if (table == null
                     || !part.projection().isEmpty()
@@ -229,7 +229,7 @@ final class CachedReads {
     /// Hits must not hide that a batch has too many keys, or duplicates.
     private static boolean isValid(BatchGet request) {
         List<Map.Entry<TableName, Item>> keys =
-                request.tables().stream()
+                request.parts().stream()
                         .flatMap(part ->
                                 part.keys().stream().map(key -> Map.entry(part.table(), key)))
                         .toList();
@@ -250,7 +250,7 @@ final class CachedReads {
         Batch(BatchGet request, List<Cached> cached) {
             this.request = request;
             for (int i = 0; i < cached.size(); i++) {
-                lookUp(request.tables().get(i), cached.get(i));
+                lookUp(request.parts().get(i), cached.get(i));
             }
         }
 

@@ -6,12 +6,12 @@ import io.kvasir.model.error.Throttling;
 import io.kvasir.model.table.TableName;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.limit.Reserve;
+import io.kvasir.routing.request.DataRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// A limit on requests in flight. Excess requests are rejected immediately, instead of queuing
 /// until their callers have timed out.
@@ -53,20 +53,19 @@ public final class RequestLimit {
     }
 
     /// Starts a request if each of its tables may have one more in flight.
-    <T> CompletableFuture<T> admit(
-            Supplier<Stream<TableName>> tables, Supplier<CompletableFuture<T>> request) {
+    <T> CompletableFuture<T> admit(DataRequest<T> request, Supplier<CompletableFuture<T>> start) {
         int count = inFlight.get();
         if (!reserve.isTracked(count)) {
-            return request.get();
+            return start.get();
         }
-        List<TableName> names = tables.get().distinct().toList();
+        List<TableName> names = request.tables();
         for (int i = 0; i < names.size(); i++) {
             if (!reserve.tryAcquire(names.get(i), count)) {
                 names.subList(0, i).forEach(reserve::release);
                 return CompletableFuture.failedFuture(throttled(names.get(i).value()));
             }
         }
-        return request.get().whenComplete((_, _) -> names.forEach(reserve::release));
+        return start.get().whenComplete((_, _) -> names.forEach(reserve::release));
     }
 
     /// @param table empty if the request's tables are not known yet

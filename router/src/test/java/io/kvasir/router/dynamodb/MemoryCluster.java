@@ -52,6 +52,7 @@ import io.kvasir.routing.request.BatchWrite;
 import io.kvasir.routing.request.BatchWriteReply;
 import io.kvasir.routing.request.ByIndex;
 import io.kvasir.routing.request.Consistency;
+import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetItem;
@@ -151,6 +152,24 @@ final class MemoryCluster implements DataPlane, TableAdmin {
             throw new RequestFailedException(ErrorCode.TABLE_NOT_FOUND, "no table " + name);
         }
         return table;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Each case returns the reply type of its request.
+    public <R> CompletableFuture<R> execute(DataRequest<R> request, Caller caller) {
+        return (CompletableFuture<R>)
+                switch (request) {
+                    case GetItem get -> get(get, caller);
+                    case PutItem put -> put(put, caller);
+                    case UpdateItem update -> update(update, caller);
+                    case DeleteItem delete -> delete(delete, caller);
+                    case Query query -> query(query, caller);
+                    case Scan scan -> scan(scan, caller);
+                    case BatchGet batch -> batchGet(batch, caller);
+                    case BatchWrite batch -> batchWrite(batch, caller);
+                    case TransactGet transaction -> transactGet(transaction, caller);
+                    case TransactWrite transaction -> transactWrite(transaction, caller);
+                };
     }
 
     @Override
@@ -343,7 +362,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
         return answer(() -> {
             List<BatchGetReply.ItemsOfTable> found = new ArrayList<>();
             double units = 0;
-            for (BatchGet.KeysOfTable keys : request.tables()) {
+            for (BatchGet.KeysOfTable keys : request.parts()) {
                 List<EncodedItem> ofTable = new ArrayList<>();
                 double unitsOfTable = 0;
                 for (Item key : keys.keys()) {

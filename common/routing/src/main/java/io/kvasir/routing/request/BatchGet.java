@@ -9,15 +9,21 @@ import java.util.List;
 ///
 /// @param encodedBytesMax the size limit for all items, with numbers in plain digits; the first
 ///   item is always returned
-public record BatchGet(List<KeysOfTable> tables, long encodedBytesMax) {
+public record BatchGet(List<KeysOfTable> parts, long encodedBytesMax)
+        implements ReadRequest<BatchGetReply> {
     public BatchGet {
-        tables = List.copyOf(tables);
+        parts = List.copyOf(parts);
     }
 
     /// Returns as many items as DynamoDB does, unless hundreds of thousands of long numbers would
     /// exhaust the caller's memory.
-    public BatchGet(List<KeysOfTable> tables) {
-        this(tables, 2L * Limits.BATCH_BYTES_MAX);
+    public BatchGet(List<KeysOfTable> parts) {
+        this(parts, 2L * Limits.BATCH_BYTES_MAX);
+    }
+
+    @Override
+    public List<TableName> tables() {
+        return parts.stream().map(KeysOfTable::table).distinct().toList();
     }
 
     /// @param projection an expression; empty: whole items

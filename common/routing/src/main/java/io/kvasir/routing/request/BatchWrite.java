@@ -8,7 +8,8 @@ import java.util.List;
 ///
 /// @param exactCapacity as in `WriteOptions`
 /// @param collectionBytes as in `WriteOptions`
-public record BatchWrite(List<Entry> entries, boolean exactCapacity, boolean collectionBytes) {
+public record BatchWrite(List<Entry> entries, boolean exactCapacity, boolean collectionBytes)
+        implements WriteRequest<BatchWriteReply> {
     public BatchWrite {
         entries = List.copyOf(entries);
     }
@@ -16,6 +17,11 @@ public record BatchWrite(List<Entry> entries, boolean exactCapacity, boolean col
     /// Without sizes of item collections.
     public BatchWrite(List<Entry> entries, boolean exactCapacity) {
         this(entries, exactCapacity, false);
+    }
+
+    @Override
+    public List<TableName> tables() {
+        return entries.stream().map(Entry::table).distinct().toList();
     }
 
     /// @param clientRequestToken as in `WriteOptions`; empty: none

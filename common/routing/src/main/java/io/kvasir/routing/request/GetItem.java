@@ -2,6 +2,7 @@ package io.kvasir.routing.request;
 
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
+import java.util.List;
 
 /// A request for one item by its key.
 ///
@@ -12,8 +13,14 @@ public record GetItem(
         Item key,
         ReadOptions options,
         String projection,
-        Substitutions substitutions) {
+        Substitutions substitutions)
+        implements ReadRequest<GetReply> {
     public GetItem(TableName table, Item key, ReadOptions options) {
         this(table, key, options, "", Substitutions.NONE);
+    }
+
+    @Override
+    public List<TableName> tables() {
+        return List.of(table);
     }
 }

@@ -1,6 +1,7 @@
 package io.kvasir.routing.request;
 
 import io.kvasir.model.table.TableName;
+import java.util.List;
 import java.util.Optional;
 
 /// A request for one page of an item collection, in sort key order.
@@ -14,9 +15,15 @@ public record Query(
         Optional<ByIndex> index,
         String keyCondition,
         boolean backward,
-        PageOptions page) {
+        PageOptions page)
+        implements ReadRequest<Page> {
     /// By the table's key.
     public Query(TableName table, String keyCondition, boolean backward, PageOptions page) {
         this(table, Optional.empty(), keyCondition, backward, page);
+    }
+
+    @Override
+    public List<TableName> tables() {
+        return List.of(table);
     }
 }

@@ -3,6 +3,7 @@ package io.kvasir.routing.request;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.TableName;
+import java.util.List;
 import java.util.Optional;
 
 /// A request for one page of a table, or of one segment of it.
@@ -11,11 +12,8 @@ import java.util.Optional;
 /// @param segment from 0 to `totalSegments` - 1
 /// @param totalSegments 1 to 1,000,000
 public record Scan(
-        TableName table,
-        Optional<ByIndex> index,
-        int segment,
-        int totalSegments,
-        PageOptions page) {
+        TableName table, Optional<ByIndex> index, int segment, int totalSegments, PageOptions page)
+        implements ReadRequest<Page> {
     public Scan {
         if (totalSegments < 1 || totalSegments > Limits.SCAN_SEGMENTS_MAX) {
             throw new InvalidArgumentException(
@@ -40,5 +38,10 @@ public record Scan(
 
     public Scan(TableName table, PageOptions page) {
         this(table, 0, 1, page);
+    }
+
+    @Override
+    public List<TableName> tables() {
+        return List.of(table);
     }
 }

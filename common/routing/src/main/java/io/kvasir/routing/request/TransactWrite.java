@@ -7,7 +7,8 @@ import java.util.List;
 /// A request for atomic writes and checks of distinct items.
 ///
 /// @param clientRequestToken makes retries within 10 minutes idempotent; empty for none
-public record TransactWrite(List<Action> actions, String clientRequestToken) {
+public record TransactWrite(List<Action> actions, String clientRequestToken)
+        implements WriteRequest<TransactionOutcome> {
     /// One action. Return values and tokens of the single requests are ignored.
     public sealed interface Action {
         record Put(PutItem request) implements Action {}
@@ -31,5 +32,10 @@ public record TransactWrite(List<Action> actions, String clientRequestToken) {
 
     public TransactWrite {
         actions = List.copyOf(actions);
+    }
+
+    @Override
+    public List<TableName> tables() {
+        return actions.stream().map(Action::table).distinct().toList();
     }
 }
