@@ -11,22 +11,18 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.MessageLimits;
-import io.kvasir.proto.v1.DeleteItemRequest;
 import io.kvasir.proto.v1.ErrorDetail;
 import io.kvasir.proto.v1.ExchangeReply;
 import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.proto.v1.ExecuteStatementResponse;
 import io.kvasir.proto.v1.ExecuteTransactionResponse;
-import io.kvasir.proto.v1.GetItemRequest;
-import io.kvasir.proto.v1.PutItemRequest;
-import io.kvasir.proto.v1.QueryRequest;
-import io.kvasir.proto.v1.TransactWriteRequest;
 import io.kvasir.proto.v1.TransactWriteResponse;
-import io.kvasir.proto.v1.UpdateItemRequest;
 import io.kvasir.proto.v1.WatchRequest;
 import io.kvasir.routing.rpc.CallResult;
 import io.kvasir.routing.rpc.Silence;
 import io.kvasir.routing.rpc.UnaryCall;
+import io.kvasir.routing.wire.DataMethod;
+import io.kvasir.routing.wire.DataMethods;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -87,7 +83,7 @@ final class RouterEndpoint {
             return CompletableFuture.completedFuture(tooLong(bytes));
         }
         boolean alone = lacksExchange.isSet(nanoTime.getAsLong()) || bytes > SHARED_BYTES_MAX;
-        ExchangeRequest.Builder message = alone ? null : message(request);
+        ExchangeRequest.Builder message = alone ? null : message(method, request);
         CompletableFuture<CallResult<R>> result =
                 message == null
                         ? unary(method, request, deadline)
@@ -233,18 +229,18 @@ final class RouterEndpoint {
         avoided.set(nanoTime.getAsLong());
     }
 
-    private ExchangeRequest.@Nullable Builder message(Object request) {
-        ExchangeRequest.Builder message = ExchangeRequest.newBuilder();
-        return switch (request) {
-            case GetItemRequest get -> message.setGetItem(get);
-            case PutItemRequest put -> message.setPutItem(put);
-            case UpdateItemRequest update -> message.setUpdateItem(update);
-            case DeleteItemRequest delete -> message.setDeleteItem(delete);
-            case QueryRequest query -> message.setQuery(query);
-            case TransactWriteRequest write when !lacksTransactions.isSet(nanoTime.getAsLong()) ->
-                    message.setTransactWrite(write);
-            default -> null;
-        };
+    /// Returns null if the request needs a unary call.
+    private <Q> ExchangeRequest.@Nullable Builder message(
+            MethodDescriptor<Q, ?> descriptor, Q request) {
+        DataMethod<Q, ?, ?> method = DataMethods.of(descriptor);
+        if (method == null || method.exchange().isEmpty()) {
+            return null;
+        }
+        ExchangeRequest.Builder message =
+                method.exchange().get().setRequest().apply(ExchangeRequest.newBuilder(), request);
+        return message.hasTransactWrite() && lacksTransactions.isSet(nanoTime.getAsLong())
+                ? null
+                : message;
     }
 
     @SuppressWarnings("unchecked") // The protocol pairs each method with its response type.

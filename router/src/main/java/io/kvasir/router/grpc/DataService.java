@@ -2,39 +2,23 @@ package io.kvasir.router.grpc;
 
 import com.google.protobuf.Message;
 import io.grpc.BindableService;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
-import io.kvasir.model.error.RequestFailure;
-import io.kvasir.proto.internal.v1.RawBatchGetItemResponse;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
 import io.kvasir.proto.internal.v1.RawExchangeRequests;
-import io.kvasir.proto.internal.v1.RawGetItemResponse;
-import io.kvasir.proto.internal.v1.RawPageResponse;
-import io.kvasir.proto.internal.v1.RawWriteItemResponse;
 import io.kvasir.proto.v1.DataGrpc;
-import io.kvasir.proto.v1.ExecuteStatementResponse;
-import io.kvasir.proto.v1.ExecuteTransactionResponse;
-import io.kvasir.proto.v1.TransactWriteRequest;
-import io.kvasir.proto.v1.TransactWriteResponse;
-import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
-import io.kvasir.routing.partiql.StatementService;
-import io.kvasir.routing.request.TransactGet;
-import io.kvasir.routing.request.TransactWrite;
-import io.kvasir.routing.wire.DataReplies;
-import io.kvasir.routing.wire.DataRequests;
-import io.kvasir.routing.wire.TransactionReplies;
-import io.kvasir.routing.wire.TransactionRequests;
+import io.kvasir.routing.wire.DataBackend;
+import io.kvasir.routing.wire.DataMethod;
+import io.kvasir.routing.wire.DataMethods;
+import io.kvasir.routing.wire.Statements;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /// The `kvasir.v1.Data` service. Its methods use wire-compatible raw response types, so stored
@@ -44,8 +28,7 @@ public final class DataService implements BindableService, AutoCloseable {
     public static final Set<String> NEVER_BLOCKING =
             Set.of(DataGrpc.getExchangeMethod().getFullMethodName());
 
-    private final DataPlane data;
-    private final StatementService statements;
+    private final DataBackend backend;
     private final CallDispatcher dispatcher;
     private final Exchanges exchanges;
 
@@ -53,14 +36,13 @@ public final class DataService implements BindableService, AutoCloseable {
     ///   disables it
     public DataService(
             DataPlane data,
-            StatementService statements,
+            Statements statements,
             CallDispatcher dispatcher,
             Duration exchangeAge,
             LongSupplier nanoTime) {
-        this.data = data;
-        this.statements = statements;
+        this.backend = new DataBackend(data, statements);
         this.dispatcher = dispatcher;
-        this.exchanges = new Exchanges(data, dispatcher, exchangeAge, nanoTime);
+        this.exchanges = new Exchanges(backend, dispatcher, exchangeAge, nanoTime);
     }
 
     /// Asks clients to send further requests to another router. Call before the server stops.
@@ -72,43 +54,7 @@ public final class DataService implements BindableService, AutoCloseable {
     @Override
     public ServerServiceDefinition bindService() {
         List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
-        methods.add(
-                method(
-                        raw(DataGrpc.getGetItemMethod(), RawGetItemResponse.getDefaultInstance()),
-                        (request, caller) ->
-                                data.get(DataRequests.of(request), caller)
-                                        .thenApply(DataReplies::of)));
-        methods.add(
-                method(
-                        raw(DataGrpc.getPutItemMethod(), RawWriteItemResponse.getDefaultInstance()),
-                        (request, caller) ->
-                                data.put(DataRequests.of(request), caller)
-                                        .thenApply(DataReplies::of),
-                        (request, failure) ->
-                                SizeLimitedReplies.ofWrite(request.getFailureInReply(), failure)));
-        methods.add(
-                method(
-                        raw(
-                                DataGrpc.getUpdateItemMethod(),
-                                RawWriteItemResponse.getDefaultInstance()),
-                        (request, caller) ->
-                                data.update(DataRequests.of(request), caller)
-                                        .thenApply(DataReplies::of),
-                        (request, failure) ->
-                                SizeLimitedReplies.ofWrite(request.getFailureInReply(), failure)));
-        methods.add(
-                method(
-                        raw(
-                                DataGrpc.getDeleteItemMethod(),
-                                RawWriteItemResponse.getDefaultInstance()),
-                        (request, caller) ->
-                                data.delete(DataRequests.of(request), caller)
-                                        .thenApply(DataReplies::of),
-                        (request, failure) ->
-                                SizeLimitedReplies.ofWrite(request.getFailureInReply(), failure)));
-        addPagesAndBatches(methods);
-        addTransactions(methods);
-        addStatements(methods);
+        DataMethods.ALL.forEach(method -> methods.add(unary(method)));
         methods.add(
                 ServerMethodDefinition.create(
                         DataGrpc.getExchangeMethod().toBuilder(
@@ -121,121 +67,15 @@ public final class DataService implements BindableService, AutoCloseable {
         return definition(methods);
     }
 
-    private void addPagesAndBatches(List<ServerMethodDefinition<?, ?>> methods) {
-        methods.add(
-                method(
-                        raw(DataGrpc.getQueryMethod(), RawPageResponse.getDefaultInstance()),
-                        (request, caller) -> SizeLimitedReplies.query(data, request, caller)));
-        methods.add(
-                method(
-                        raw(DataGrpc.getScanMethod(), RawPageResponse.getDefaultInstance()),
-                        (request, caller) -> SizeLimitedReplies.scan(data, request, caller)));
-        methods.add(
-                method(
-                        raw(
-                                DataGrpc.getBatchGetItemMethod(),
-                                RawBatchGetItemResponse.getDefaultInstance()),
-                        (request, caller) ->
-                                data.batchGet(DataRequests.of(request), caller)
-                                        .thenApply(DataReplies::of)));
-        methods.add(
-                method(
-                        DataGrpc.getBatchWriteItemMethod(),
-                        (request, caller) ->
-                                data.batchWrite(DataRequests.of(request), caller)
-                                        .thenApply(reply -> DataReplies.of(reply, request))));
-    }
-
-    private void addTransactions(List<ServerMethodDefinition<?, ?>> methods) {
-        methods.add(
-                method(
-                        DataGrpc.getTransactWriteMethod(),
-                        (request, caller) -> transactWrite(data, request, caller),
-                        (request, failure) ->
-                                SizeLimitedReplies.failure(
-                                        request.getFailureInReply(),
-                                        failure,
-                                        detail ->
-                                                TransactWriteResponse.newBuilder()
-                                                        .setFailure(detail)
-                                                        .build())));
-        methods.add(
-                method(
-                        DataGrpc.getTransactGetMethod(),
-                        (request, caller) -> {
-                            TransactGet get = TransactionRequests.of(request);
-                            return data.transactGet(get, caller)
-                                    .thenApply(found -> TransactionReplies.of(found, get));
-                        }));
-    }
-
-    static CompletableFuture<TransactWriteResponse> transactWrite(
-            DataPlane data, TransactWriteRequest request, Caller caller) {
-        TransactWrite write = TransactionRequests.of(request);
-        return data.transactWrite(write, caller)
-                .thenApply(outcome -> TransactionReplies.of(outcome, write));
-    }
-
-    private void addStatements(List<ServerMethodDefinition<?, ?>> methods) {
-        methods.add(
-                method(
-                        DataGrpc.getExecuteStatementMethod(),
-                        (request, caller) ->
-                                SizeLimitedReplies.execute(statements, request, caller),
-                        (request, failure) ->
-                                SizeLimitedReplies.failure(
-                                        request.getFailureInReply(),
-                                        failure,
-                                        detail ->
-                                                ExecuteStatementResponse.newBuilder()
-                                                        .setFailure(detail)
-                                                        .build())));
-        methods.add(method(DataGrpc.getBatchExecuteStatementMethod(), statements::executeBatch));
-        methods.add(
-                method(
-                        DataGrpc.getExecuteTransactionMethod(),
-                        statements::executeTransaction,
-                        (request, failure) ->
-                                SizeLimitedReplies.failure(
-                                        request.getFailureInReply(),
-                                        failure,
-                                        detail ->
-                                                ExecuteTransactionResponse.newBuilder()
-                                                        .setFailure(detail)
-                                                        .build())));
-    }
-
-    private interface Handler<Q, R> {
-        CompletableFuture<R> handle(Q request, Caller caller);
-    }
-
-    /// A conversion of a failure into a response, for requests that opt in.
-    private interface InReply<Q, R> {
-        Optional<R> of(Q request, RequestFailure failure);
-    }
-
-    private <Q, R> ServerMethodDefinition<Q, R> method(
-            MethodDescriptor<Q, R> method, Handler<Q, R> handler) {
-        return method(method, handler, (request, failure) -> Optional.empty());
-    }
-
-    private <Q, R> ServerMethodDefinition<Q, R> method(
-            MethodDescriptor<Q, R> method, Handler<Q, R> handler, InReply<Q, R> inReply) {
-        String operation = String.valueOf(method.getBareMethodName());
+    private <Q, W extends Message> ServerMethodDefinition<Q, W> unary(DataMethod<Q, ?, W> method) {
         return ServerMethodDefinition.create(
-                method,
+                method.rawDescriptor(),
                 ServerCalls.asyncUnaryCall((request, observer) ->
                         dispatcher.dispatch(
-                                operation,
+                                method.name(),
                                 observer,
-                                caller -> handler.handle(request, caller),
-                                failure -> inReply.of(request, failure))));
-    }
-
-    private static <Q, R extends Message> MethodDescriptor<Q, R> raw(
-            MethodDescriptor<Q, ?> method, R reply) {
-        return method.toBuilder(method.getRequestMarshaller(), ProtoUtils.marshaller(reply))
-                .build();
+                                caller -> method.rawHandler().handle(backend, request, caller),
+                                failure -> method.failureResponse().apply(request, failure))));
     }
 
     private static ServerServiceDefinition definition(List<ServerMethodDefinition<?, ?>> methods) {

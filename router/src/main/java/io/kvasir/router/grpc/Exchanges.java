@@ -2,6 +2,7 @@ package io.kvasir.router.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -15,10 +16,11 @@ import io.kvasir.proto.internal.v1.RawExchangeReply;
 import io.kvasir.proto.internal.v1.RawExchangeRequests;
 import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.router.limit.UnsentResponses;
-import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.Caller;
 import io.kvasir.routing.rpc.BatchScope;
-import io.kvasir.routing.wire.DataReplies;
-import io.kvasir.routing.wire.DataRequests;
+import io.kvasir.routing.wire.DataBackend;
+import io.kvasir.routing.wire.DataMethod;
+import io.kvasir.routing.wire.DataMethods;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -37,15 +39,15 @@ final class Exchanges {
     /// The size limit of a message that carries several responses.
     private static final int REPLIES_BYTES_MAX = 1 << 20;
 
-    private final DataPlane data;
+    private final DataBackend backend;
     private final CallDispatcher dispatcher;
     private final Duration age;
     private final LongSupplier nanoTime;
     private final Set<Exchange> open = ConcurrentHashMap.newKeySet();
 
     /// @param age the age at which clients are asked to start a new call; zero disables it
-    Exchanges(DataPlane data, CallDispatcher dispatcher, Duration age, LongSupplier nanoTime) {
-        this.data = data;
+    Exchanges(DataBackend backend, CallDispatcher dispatcher, Duration age, LongSupplier nanoTime) {
+        this.backend = backend;
         this.dispatcher = dispatcher;
         this.age = age;
         this.nanoTime = nanoTime;
@@ -160,61 +162,25 @@ final class Exchanges {
         }
 
         private void start(ExchangeRequest request) {
-            RawExchangeReply.Builder reply = RawExchangeReply.newBuilder().setId(request.getId());
-            switch (request.getRequestCase()) {
-                case GET_ITEM ->
-                        answer(
-                                request,
-                                "GetItem",
-                                caller ->
-                                        data.get(DataRequests.of(request.getGetItem()), caller)
-                                                .thenApply(DataReplies::of)
-                                                .thenApply(reply::setItem));
-                case PUT_ITEM ->
-                        answer(
-                                request,
-                                "PutItem",
-                                caller ->
-                                        data.put(DataRequests.of(request.getPutItem()), caller)
-                                                .thenApply(DataReplies::of)
-                                                .thenApply(reply::setWrite));
-                case UPDATE_ITEM ->
-                        answer(
-                                request,
-                                "UpdateItem",
-                                caller ->
-                                        data.update(
-                                                        DataRequests.of(request.getUpdateItem()),
-                                                        caller)
-                                                .thenApply(DataReplies::of)
-                                                .thenApply(reply::setWrite));
-                case DELETE_ITEM ->
-                        answer(
-                                request,
-                                "DeleteItem",
-                                caller ->
-                                        data.delete(
-                                                        DataRequests.of(request.getDeleteItem()),
-                                                        caller)
-                                                .thenApply(DataReplies::of)
-                                                .thenApply(reply::setWrite));
-                case QUERY ->
-                        answer(
-                                request,
-                                "Query",
-                                caller ->
-                                        SizeLimitedReplies.query(data, request.getQuery(), caller)
-                                                .thenApply(reply::setPage));
-                case TRANSACT_WRITE ->
-                        answer(
-                                request,
-                                "TransactWrite",
-                                caller ->
-                                        DataService.transactWrite(
-                                                        data, request.getTransactWrite(), caller)
-                                                .thenApply(reply::setTransaction));
-                case REQUEST_NOT_SET -> answer(request, "Exchange", caller -> unknown(request));
+            DataMethod<?, ?, ?> method = DataMethods.of(request);
+            if (method == null) {
+                dispatch(request, "Exchange", false, _ -> unknown(request));
+            } else {
+                dispatch(
+                        request,
+                        method.name(),
+                        !method.isWrite(),
+                        caller -> run(method, request, caller));
             }
+        }
+
+        private <Q, W extends Message> CompletableFuture<RawExchangeReply.Builder> run(
+                DataMethod<Q, ?, W> method, ExchangeRequest request, Caller caller) {
+            DataMethod.ExchangeFields<Q, W> fields = method.exchange().orElseThrow();
+            RawExchangeReply.Builder reply = RawExchangeReply.newBuilder().setId(request.getId());
+            return method.rawHandler()
+                    .handle(backend, fields.getRequest().apply(request), caller)
+                    .thenApply(response -> fields.setResponse().apply(reply, response));
         }
 
         private static CompletableFuture<RawExchangeReply.Builder> unknown(
@@ -228,9 +194,10 @@ final class Exchanges {
                                             + " has a type that this router does not support")));
         }
 
-        private void answer(
+        private void dispatch(
                 ExchangeRequest request,
                 String operation,
+                boolean isRead,
                 CallDispatcher.Work<RawExchangeReply.Builder> work) {
             long millis = request.getTimeoutMs();
             dispatcher.dispatch(
@@ -241,9 +208,7 @@ final class Exchanges {
                         @Override
                         public void done(RawExchangeReply.Builder reply) {
                             RawExchangeReply built = reply.build();
-                            client.tryAdd(
-                                            built.getSerializedSize(),
-                                            request.hasGetItem() || request.hasQuery())
+                            client.tryAdd(built.getSerializedSize(), isRead)
                                     .ifPresentOrElse(
                                             memory -> enqueue(built, memory),
                                             () -> failed(client.unsent().throttled()));

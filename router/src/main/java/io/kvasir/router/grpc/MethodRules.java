@@ -32,6 +32,7 @@ import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.router.access.CopyAccess;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.Resource;
+import io.kvasir.routing.wire.DataMethods;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -102,23 +103,8 @@ final class MethodRules {
     }
 
     private void addItems() {
-        List<MethodDescriptor<?, ?>> methods =
-                List.of(
-                        DataGrpc.getGetItemMethod(),
-                        DataGrpc.getPutItemMethod(),
-                        DataGrpc.getUpdateItemMethod(),
-                        DataGrpc.getDeleteItemMethod(),
-                        DataGrpc.getQueryMethod(),
-                        DataGrpc.getScanMethod(),
-                        DataGrpc.getBatchGetItemMethod(),
-                        DataGrpc.getBatchWriteItemMethod(),
-                        DataGrpc.getTransactWriteMethod(),
-                        DataGrpc.getTransactGetMethod(),
-                        DataGrpc.getExecuteStatementMethod(),
-                        DataGrpc.getBatchExecuteStatementMethod(),
-                        DataGrpc.getExecuteTransactionMethod(),
-                        DataGrpc.getExchangeMethod());
-        methods.forEach(method -> add(method, Check.ITEMS, _ -> List.of()));
+        DataMethods.ALL.forEach(method -> add(method.descriptor(), Check.ITEMS, _ -> List.of()));
+        add(DataGrpc.getExchangeMethod(), Check.ITEMS, _ -> List.of());
         once(CacheGrpc.getListChangedMethod(), MethodRules::listChanged);
     }
 

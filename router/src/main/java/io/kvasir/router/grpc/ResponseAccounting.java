@@ -7,7 +7,6 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -15,17 +14,15 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
-import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.router.limit.UnsentResponses.Reservation;
+import io.kvasir.routing.wire.DataMethod;
+import io.kvasir.routing.wire.DataMethods;
 import java.net.SocketAddress;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An interceptor that counts gRPC responses in [UnsentResponses] until the transport has sent
@@ -33,16 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class ResponseAccounting implements ServerInterceptor {
     /// The client of a streaming call, for services that queue responses themselves.
     static final Context.Key<Client> CLIENT = Context.key("client");
-
-    private static final Set<String> READS =
-            Stream.of(
-                            DataGrpc.getGetItemMethod(),
-                            DataGrpc.getBatchGetItemMethod(),
-                            DataGrpc.getQueryMethod(),
-                            DataGrpc.getScanMethod(),
-                            DataGrpc.getTransactGetMethod())
-                    .map(MethodDescriptor::getFullMethodName)
-                    .collect(Collectors.toUnmodifiableSet());
 
     /// @param disconnect closes the client's connection
     record Client(UnsentResponses unsent, Runnable disconnect) {
@@ -101,8 +88,9 @@ public final class ResponseAccounting implements ServerInterceptor {
         @Override
         public void sendMessage(R message) {
             int bytes = message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
+            DataMethod<?, ?, ?> method = DataMethods.of(getMethodDescriptor());
             Optional<Reservation> memory =
-                    client.tryAdd(bytes, READS.contains(getMethodDescriptor().getFullMethodName()));
+                    client.tryAdd(bytes, method != null && !method.isWrite());
             if (memory.isEmpty()) {
                 throttled = client.unsent().throttled();
                 return;

@@ -34,6 +34,7 @@ import io.kvasir.routing.request.TransactWrite.Action;
 import io.kvasir.routing.request.WriteReply;
 import io.kvasir.routing.wire.DataReplies;
 import io.kvasir.routing.wire.DataRequests;
+import io.kvasir.routing.wire.Statements;
 import io.kvasir.routing.wire.TransactionReplies;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ import java.util.function.UnaryOperator;
 
 /// The PartiQL methods of `kvasir.v1.Data`. Each call runs on a virtual thread of `threads`,
 /// because it may wait for several responses.
-public final class StatementService {
+public final class StatementService implements Statements {
     private static final int BATCH_STATEMENTS_MAX = 25;
     private static final int STATEMENT_CHARS_MAX = 8192;
     private static final String DUPLICATE = "Duplicate primary key exists in table";
@@ -67,16 +68,19 @@ public final class StatementService {
         this.threads = threads;
     }
 
+    @Override
     public CompletableFuture<ExecuteStatementResponse> execute(
             ExecuteStatementRequest request, Caller caller) {
         return CompletableFuture.supplyAsync(() -> executed(request, caller), threads);
     }
 
+    @Override
     public CompletableFuture<BatchExecuteStatementResponse> executeBatch(
             BatchExecuteStatementRequest request, Caller caller) {
         return CompletableFuture.supplyAsync(() -> batch(request, caller), threads);
     }
 
+    @Override
     public CompletableFuture<ExecuteTransactionResponse> executeTransaction(
             ExecuteTransactionRequest request, Caller caller) {
         return CompletableFuture.supplyAsync(() -> transaction(request, caller), threads);
