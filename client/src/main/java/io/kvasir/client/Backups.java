@@ -40,9 +40,9 @@ public final class Backups {
     private static final long POLL_MILLIS_MIN = 20;
     private static final long POLL_MILLIS_MAX = 500;
 
-    private final ClusterAdmin.Calls calls;
+    private final BlockingCalls calls;
 
-    Backups(ClusterAdmin.Calls calls) {
+    Backups(BlockingCalls calls) {
         this.calls = calls;
     }
 
@@ -53,16 +53,14 @@ public final class Backups {
 
     /// Starts backups of some or all tables. All hold the same moment.
     public List<Backup> create(CreateBackupRequest request) {
-        return calls.call(BackupsGrpc.getCreateBackupMethod(), request, Kind.WRITE)
-                .getBackupsList();
+        return calls.call(BackupsGrpc.getCreateBackupMethod(), request).getBackupsList();
     }
 
     /// Returns the state and progress of a backup.
     public Backup describe(String id) {
         return calls.call(
                 BackupsGrpc.getDescribeBackupMethod(),
-                DescribeBackupRequest.newBuilder().setId(id).build(),
-                Kind.READ);
+                DescribeBackupRequest.newBuilder().setId(id).build());
     }
 
     /// Waits until a backup is available. An interrupt ends the wait, but not the backup.
@@ -95,8 +93,7 @@ public final class Backups {
         List<Backup> backups = new ArrayList<>();
         ListBackupsRequest next = request;
         do {
-            ListBackupsResponse page =
-                    calls.call(BackupsGrpc.getListBackupsMethod(), next, Kind.READ);
+            ListBackupsResponse page = calls.call(BackupsGrpc.getListBackupsMethod(), next);
             backups.addAll(page.getBackupsList());
             next = next.toBuilder().setExclusiveStartId(page.getLastEvaluatedId()).build();
         } while (!next.getExclusiveStartId().isEmpty());
@@ -107,8 +104,7 @@ public final class Backups {
     public Backup delete(String id) {
         return calls.call(
                 BackupsGrpc.getDeleteBackupMethod(),
-                DeleteBackupRequest.newBuilder().setId(id).build(),
-                Kind.WRITE);
+                DeleteBackupRequest.newBuilder().setId(id).build());
     }
 
     /// Enables point-in-time recovery, or changes its period.
@@ -130,22 +126,20 @@ public final class Backups {
 
     /// Enables or disables point-in-time recovery, with a choice of the archive.
     public RecoveryStatus updateRecovery(UpdateRecoveryRequest request) {
-        return calls.call(BackupsGrpc.getUpdateRecoveryMethod(), request, Kind.WRITE);
+        return calls.call(BackupsGrpc.getUpdateRecoveryMethod(), request);
     }
 
     /// Returns a table's recovery settings and restorable times.
     public RecoveryStatus describeRecovery(String table) {
         return calls.call(
                 BackupsGrpc.getDescribeRecoveryMethod(),
-                DescribeRecoveryRequest.newBuilder().setTable(table).build(),
-                Kind.READ);
+                DescribeRecoveryRequest.newBuilder().setTable(table).build());
     }
 
     /// Lists the tables that can be restored to a point in time, including deleted ones and those
     /// of other clusters.
     public List<RecoveryStatus> listRecoverable(ListRecoverableTablesRequest request) {
-        return calls.call(BackupsGrpc.getListRecoverableTablesMethod(), request, Kind.READ)
-                .getTablesList();
+        return calls.call(BackupsGrpc.getListRecoverableTablesMethod(), request).getTablesList();
     }
 
     /// Starts a restore of a backup into a new table.
@@ -168,15 +162,14 @@ public final class Backups {
 
     /// Starts a restore that can override the source's indexes and capacity.
     public Restore restore(RestoreTableRequest request) {
-        return calls.call(BackupsGrpc.getRestoreTableMethod(), request, Kind.WRITE);
+        return calls.call(BackupsGrpc.getRestoreTableMethod(), request);
     }
 
     /// Returns the state and progress of the restore into a table.
     public Restore describeRestore(String target) {
         return calls.call(
                 BackupsGrpc.getDescribeRestoreMethod(),
-                DescribeRestoreRequest.newBuilder().setTargetTable(target).build(),
-                Kind.READ);
+                DescribeRestoreRequest.newBuilder().setTargetTable(target).build());
     }
 
     /// Waits until a restore is complete. An interrupt ends the wait, but not the restore.

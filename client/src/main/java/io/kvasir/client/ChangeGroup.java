@@ -41,7 +41,7 @@ public final class ChangeGroup implements AutoCloseable {
     private static final Duration PAUSE_MIN = Duration.ofMillis(100);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
 
-    private final ClusterAdmin.Calls calls;
+    private final BlockingCalls calls;
     private final TakeChangesRequest request;
     private final LongSupplier nanoTime;
 
@@ -51,12 +51,12 @@ public final class ChangeGroup implements AutoCloseable {
     private @Nullable Thread keeper;
 
     /// @param timeout the timeout of one request
-    ChangeGroup(ClusterAdmin.Calls calls, String table, String name, Duration timeout) {
+    ChangeGroup(BlockingCalls calls, String table, String name, Duration timeout) {
         this(calls, table, name, timeout, System::nanoTime);
     }
 
     ChangeGroup(
-            ClusterAdmin.Calls calls,
+            BlockingCalls calls,
             String table,
             String name,
             Duration timeout,
@@ -75,8 +75,7 @@ public final class ChangeGroup implements AutoCloseable {
                 nanoTime);
     }
 
-    private ChangeGroup(
-            ClusterAdmin.Calls calls, TakeChangesRequest request, LongSupplier nanoTime) {
+    private ChangeGroup(BlockingCalls calls, TakeChangesRequest request, LongSupplier nanoTime) {
         this.calls = calls;
         this.request = request;
         this.nanoTime = nanoTime;

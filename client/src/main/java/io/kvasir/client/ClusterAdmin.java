@@ -1,7 +1,6 @@
 package io.kvasir.client;
 
 import io.grpc.MethodDescriptor;
-import io.kvasir.client.transport.Retries.Kind;
 import io.kvasir.model.Bytes;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.ChangeNodeRequest;
@@ -38,14 +37,9 @@ import java.util.Optional;
 /// The cluster administration API, in the types of the gRPC protocol. A command returns once it is
 /// accepted; [#operations()] reports its progress. All methods throw [KvasirException] on failure.
 public final class ClusterAdmin {
-    private final Calls calls;
+    private final BlockingCalls calls;
 
-    /// A blocking call of one RPC.
-    interface Calls {
-        <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Kind kind);
-    }
-
-    ClusterAdmin(Calls calls) {
+    ClusterAdmin(BlockingCalls calls) {
         this.calls = calls;
     }
 
@@ -53,8 +47,7 @@ public final class ClusterAdmin {
     public DescribeClusterResponse describe() {
         return calls.call(
                 ClusterGrpc.getDescribeClusterMethod(),
-                DescribeClusterRequest.getDefaultInstance(),
-                Kind.READ);
+                DescribeClusterRequest.getDefaultInstance());
     }
 
     /// Returns the status of a partition, including why the planner takes no further action on it.
@@ -63,8 +56,7 @@ public final class ClusterAdmin {
         return calls
                 .call(
                         ClusterGrpc.getDescribeClusterMethod(),
-                        DescribeClusterRequest.newBuilder().setExplainPartition(partition).build(),
-                        Kind.READ)
+                        DescribeClusterRequest.newBuilder().setExplainPartition(partition).build())
                 .getPartitionsList()
                 .stream()
                 .findFirst();
@@ -74,8 +66,7 @@ public final class ClusterAdmin {
     public List<Operation> operations() {
         return calls.call(
                         ClusterGrpc.getListOperationsMethod(),
-                        ListOperationsRequest.getDefaultInstance(),
-                        Kind.READ)
+                        ListOperationsRequest.getDefaultInstance())
                 .getOperationsList();
     }
 
@@ -86,8 +77,7 @@ public final class ClusterAdmin {
     public ListHotKeysResponse hotKeys(String table, Optional<String> index) {
         return calls.call(
                 TablesGrpc.getListHotKeysMethod(),
-                ListHotKeysRequest.newBuilder().setTable(table).setIndex(index.orElse("")).build(),
-                Kind.READ);
+                ListHotKeysRequest.newBuilder().setTable(table).setIndex(index.orElse("")).build());
     }
 
     /// Splits a partition in two.
@@ -153,9 +143,7 @@ public final class ClusterAdmin {
     /// Returns whether the cluster is healthy, degraded or unavailable, with the reasons.
     public HealthReport health() {
         return calls.call(
-                MaintenanceGrpc.getCheckHealthMethod(),
-                CheckHealthRequest.getDefaultInstance(),
-                Kind.READ);
+                MaintenanceGrpc.getCheckHealthMethod(), CheckHealthRequest.getDefaultInstance());
     }
 
     /// Returns the settings, metrics and recent log of a node or control plane that [#health()]
@@ -165,35 +153,32 @@ public final class ClusterAdmin {
     public Diagnostics diagnostics(String role, String id) {
         return calls.call(
                 MaintenanceGrpc.getGetDiagnosticsMethod(),
-                GetDiagnosticsRequest.newBuilder().setRole(role).setId(id).build(),
-                Kind.READ);
+                GetDiagnosticsRequest.newBuilder().setRole(role).setId(id).build());
     }
 
     /// Describes the regions of a stretched cluster, and the zones of the leaders.
     public Zones zones() {
         return calls.call(
                 MaintenanceGrpc.getDescribeZonesMethod(),
-                DescribeZonesRequest.getDefaultInstance(),
-                Kind.READ);
+                DescribeZonesRequest.getDefaultInstance());
     }
 
     /// Moves the partitions' leaders to one zone. An empty name ends the preference.
     public Zones setLeaderZone(String zone) {
         return calls.call(
                 MaintenanceGrpc.getSetLeaderZoneMethod(),
-                SetLeaderZoneRequest.newBuilder().setZone(zone).build(),
-                Kind.WRITE);
+                SetLeaderZoneRequest.newBuilder().setZone(zone).build());
     }
 
     /// Previews or performs the recovery of control planes that have lost their state.
     public RecoverClusterResponse recoverCluster(RecoverClusterRequest request) {
-        return calls.call(MaintenanceGrpc.getRecoverClusterMethod(), request, Kind.WRITE);
+        return calls.call(MaintenanceGrpc.getRecoverClusterMethod(), request);
     }
 
     /// Previews or performs the replacement of partitions without a quorum, which can lose
     /// acknowledged writes.
     public RecoverPartitionsResponse recoverPartitions(RecoverPartitionsRequest request) {
-        return calls.call(MaintenanceGrpc.getRecoverPartitionsMethod(), request, Kind.WRITE);
+        return calls.call(MaintenanceGrpc.getRecoverPartitionsMethod(), request);
     }
 
     private Operation change(String node, Change change) {
@@ -203,6 +188,6 @@ public final class ClusterAdmin {
     }
 
     private <Q> Operation order(MethodDescriptor<Q, OperationResponse> method, Q request) {
-        return calls.call(method, request, Kind.WRITE).getOperation();
+        return calls.call(method, request).getOperation();
     }
 }

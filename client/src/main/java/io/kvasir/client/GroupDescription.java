@@ -15,7 +15,7 @@ import java.util.List;
 /// @param hasGap whether changes may have passed their retention period unread
 public record GroupDescription(
         String name, Duration lag, int shardsBehind, int batchesLeased, boolean hasGap) {
-    static List<GroupDescription> list(ClusterAdmin.Calls calls, String table) {
+    static List<GroupDescription> list(BlockingCalls calls, String table) {
         ListGroupsRequest request = ListGroupsRequest.newBuilder().setTable(table).build();
         return calls
                 .call(GroupsGrpc.getListGroupsMethod(), request, Kind.READ)

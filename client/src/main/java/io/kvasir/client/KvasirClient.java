@@ -432,8 +432,8 @@ public final class KvasirClient implements AutoCloseable {
         return GroupDescription.list(calls(), table);
     }
 
-    private ClusterAdmin.Calls calls() {
-        return new ClusterAdmin.Calls() {
+    private BlockingCalls calls() {
+        return new BlockingCalls() {
             @Override
             public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Kind kind) {
                 return await(async.admin(method, request, kind));

@@ -1,6 +1,5 @@
 package io.kvasir.client;
 
-import io.kvasir.client.transport.Retries.Kind;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.v1.AddReplicaRequest;
@@ -23,10 +22,10 @@ import java.util.stream.Stream;
 public final class TableReplicas {
     private static final int DIFFERENCES_MAX = 100;
 
-    private final ClusterAdmin.Calls calls;
+    private final BlockingCalls calls;
     private final String table;
 
-    TableReplicas(ClusterAdmin.Calls calls, String table) {
+    TableReplicas(BlockingCalls calls, String table) {
         this.calls = calls;
         this.table = table;
     }
@@ -49,8 +48,7 @@ public final class TableReplicas {
                         .setTable(table)
                         .addAllRegions(regions)
                         .setStrong(strong)
-                        .build(),
-                Kind.WRITE);
+                        .build());
     }
 
     /// Deletes the table in a region, once the other regions have all its writes.
@@ -67,8 +65,7 @@ public final class TableReplicas {
                         .setTable(table)
                         .addAllRegions(regions)
                         .setForce(force)
-                        .build(),
-                Kind.WRITE);
+                        .build());
     }
 
     /// Removes a region without contacting it. Its writes that reached no other region are lost.
@@ -80,8 +77,7 @@ public final class TableReplicas {
     public ReplicasResponse list() {
         return calls.call(
                 RegionsGrpc.getListReplicasMethod(),
-                ListReplicasRequest.newBuilder().setTable(table).build(),
-                Kind.READ);
+                ListReplicasRequest.newBuilder().setTable(table).build());
     }
 
     /// Compares all items between the regions, while the table may be in use. Returns the total
@@ -99,10 +95,7 @@ public final class TableReplicas {
                             .setTable(table)
                             .setPosition(total.getNext())
                             .build();
-            total =
-                    sum(
-                            total,
-                            calls.call(RegionsGrpc.getCheckReplicasMethod(), request, Kind.READ));
+            total = sum(total, calls.call(RegionsGrpc.getCheckReplicasMethod(), request));
             progress.accept(total);
         } while (!total.getNext().isEmpty());
         return total;

@@ -37,7 +37,7 @@ class ChangeGroupTest {
     }
 
     /// A fake router that serves batches whose shard and receipt are 1, 2, 3 and so on.
-    private final class Router implements ClusterAdmin.Calls {
+    private final class Router implements BlockingCalls {
         final List<String> acknowledged = new CopyOnWriteArrayList<>();
         volatile Renewal renewal = Renewal.GRANTED;
         long takeSeconds;

@@ -3,14 +3,9 @@ package io.kvasir.client.transport;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.kvasir.proto.Errors;
-import io.kvasir.proto.v1.BackupsGrpc;
-import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ListGroupsRequest;
-import io.kvasir.proto.v1.MaintenanceGrpc;
-import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.SettleChangesRequest;
-import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.TakeChangesRequest;
 import io.kvasir.proto.v1.WatchRequest;
 import io.kvasir.routing.Caller;
@@ -22,7 +17,6 @@ import io.kvasir.routing.watch.TableWatches;
 import io.kvasir.routing.wire.DataBackend;
 import io.kvasir.routing.wire.DataMethod;
 import io.kvasir.routing.wire.DataMethods;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,27 +24,6 @@ import java.util.concurrent.Executors;
 /// A transport that holds the partition map and calls storage nodes directly. Table and cluster
 /// requests go to the source of the map.
 public final class DirectTransport implements Transport {
-    private static final Set<MethodDescriptor<?, ?>> WRITES =
-            Set.of(
-                    TablesGrpc.getCreateTableMethod(),
-                    TablesGrpc.getDeleteTableMethod(),
-                    TablesGrpc.getUpdateTableMethod(),
-                    ClusterGrpc.getSplitPartitionMethod(),
-                    ClusterGrpc.getMergePartitionsMethod(),
-                    ClusterGrpc.getMovePartitionMethod(),
-                    ClusterGrpc.getTransferLeaderMethod(),
-                    ClusterGrpc.getChangeNodeMethod(),
-                    MaintenanceGrpc.getRecoverClusterMethod(),
-                    MaintenanceGrpc.getRecoverPartitionsMethod(),
-                    MaintenanceGrpc.getSetLeaderZoneMethod(),
-                    BackupsGrpc.getCreateBackupMethod(),
-                    BackupsGrpc.getDeleteBackupMethod(),
-                    BackupsGrpc.getUpdateRecoveryMethod(),
-                    BackupsGrpc.getRestoreTableMethod(),
-                    BackupsGrpc.getRestoreItemsMethod(),
-                    RegionsGrpc.getAddReplicaMethod(),
-                    RegionsGrpc.getRemoveReplicaMethod());
-
     private final RoutingCore core;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final DataBackend backend;
@@ -106,7 +79,7 @@ public final class DirectTransport implements Transport {
             case TakeChangesRequest take -> groups.take(take, caller(method, deadline));
             case SettleChangesRequest settle -> groups.settle(settle, caller(method, deadline));
             case ListGroupsRequest list -> groups.list(list, caller(method, deadline));
-            default -> core.catalog().call(method, request, WRITES.contains(method), deadline);
+            default -> core.catalog().call(method, request, deadline);
         };
     }
 

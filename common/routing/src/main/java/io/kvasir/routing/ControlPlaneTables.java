@@ -53,17 +53,13 @@ final class ControlPlaneTables implements TableAdmin {
         stream.ifPresent(wanted -> request.setStream(StreamCodec.toWire(wanted)));
         return table(
                 catalog.call(
-                        TablesGrpc.getCreateTableMethod(),
-                        request.build(),
-                        true,
-                        caller.deadline()));
+                        TablesGrpc.getCreateTableMethod(), request.build(), caller.deadline()));
     }
 
     @Override
     public CompletableFuture<Table> update(TableName name, TableChange change, Caller caller) {
         var request = TableSettingsCodec.toWire(name, change);
-        return table(
-                catalog.call(TablesGrpc.getUpdateTableMethod(), request, true, caller.deadline()));
+        return table(catalog.call(TablesGrpc.getUpdateTableMethod(), request, caller.deadline()));
     }
 
     @Override
@@ -75,16 +71,13 @@ final class ControlPlaneTables implements TableAdmin {
     public CompletableFuture<Table> describe(TableName name, Caller caller) {
         var request =
                 DescribeTableRequest.newBuilder().setTable(name.value()).setWithSize(true).build();
-        return table(
-                catalog.call(
-                        TablesGrpc.getDescribeTableMethod(), request, false, caller.deadline()));
+        return table(catalog.call(TablesGrpc.getDescribeTableMethod(), request, caller.deadline()));
     }
 
     @Override
     public CompletableFuture<Table> delete(TableName name, Caller caller) {
         var request = DeleteTableRequest.newBuilder().setTable(name.value()).build();
-        return table(
-                catalog.call(TablesGrpc.getDeleteTableMethod(), request, true, caller.deadline()));
+        return table(catalog.call(TablesGrpc.getDeleteTableMethod(), request, caller.deadline()));
     }
 
     @Override
@@ -99,7 +92,7 @@ final class ControlPlaneTables implements TableAdmin {
                         .setExclusiveStartTable(after.map(TableName::value).orElse(""))
                         .setLimit(limit)
                         .build();
-        return catalog.call(TablesGrpc.getListTablesMethod(), request, false, caller.deadline())
+        return catalog.call(TablesGrpc.getListTablesMethod(), request, caller.deadline())
                 .thenApply(reply ->
                         new TablePage(
                                 reply.getTablesList().stream().map(TableName::new).toList(),

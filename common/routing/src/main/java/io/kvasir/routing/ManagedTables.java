@@ -144,7 +144,7 @@ public final class ManagedTables {
             // Reads bypass the catalog: a late response would replace a newer table in its cache.
             var reply =
                     write
-                            ? core.catalog().call(method, request, true, caller.deadline())
+                            ? core.catalog().call(method, request, caller.deadline())
                             : core.controlPlane().call(method, request, false, caller.deadline());
             return ClusterCodec.fromWire(DataPlane.await(reply).getTable());
         } catch (RequestFailedException e) {

@@ -20,9 +20,6 @@ import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreItemsResponse;
 import io.kvasir.proto.v1.RestoreTableRequest;
 import io.kvasir.proto.v1.UpdateRecoveryRequest;
-import io.kvasir.routing.Caller;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /// The `kvasir.v1.Backups` service.
 public final class BackupsService extends BackupsGrpc.BackupsImplBase {
@@ -37,42 +34,48 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase {
     @Override
     public void createBackup(
             CreateBackupRequest request, StreamObserver<CreateBackupResponse> observer) {
-        run("CreateBackup", observer, caller -> backups.createBackup(request, caller));
+        dispatcher.dispatchBlocking(
+                "CreateBackup", observer, caller -> backups.createBackup(request, caller));
     }
 
     @Override
     public void describeBackup(DescribeBackupRequest request, StreamObserver<Backup> observer) {
-        run("DescribeBackup", observer, caller -> backups.describeBackup(request, caller));
+        dispatcher.dispatchBlocking(
+                "DescribeBackup", observer, caller -> backups.describeBackup(request, caller));
     }
 
     @Override
     public void listBackups(
             ListBackupsRequest request, StreamObserver<ListBackupsResponse> observer) {
-        run("ListBackups", observer, caller -> backups.listBackups(request, caller));
+        dispatcher.dispatchBlocking(
+                "ListBackups", observer, caller -> backups.listBackups(request, caller));
     }
 
     @Override
     public void deleteBackup(DeleteBackupRequest request, StreamObserver<Backup> observer) {
-        run("DeleteBackup", observer, caller -> backups.deleteBackup(request, caller));
+        dispatcher.dispatchBlocking(
+                "DeleteBackup", observer, caller -> backups.deleteBackup(request, caller));
     }
 
     @Override
     public void updateRecovery(
             UpdateRecoveryRequest request, StreamObserver<RecoveryStatus> observer) {
-        run("UpdateRecovery", observer, caller -> backups.updateRecovery(request, caller));
+        dispatcher.dispatchBlocking(
+                "UpdateRecovery", observer, caller -> backups.updateRecovery(request, caller));
     }
 
     @Override
     public void describeRecovery(
             DescribeRecoveryRequest request, StreamObserver<RecoveryStatus> observer) {
-        run("DescribeRecovery", observer, caller -> backups.describeRecovery(request, caller));
+        dispatcher.dispatchBlocking(
+                "DescribeRecovery", observer, caller -> backups.describeRecovery(request, caller));
     }
 
     @Override
     public void listRecoverableTables(
             ListRecoverableTablesRequest request,
             StreamObserver<ListRecoverableTablesResponse> observer) {
-        run(
+        dispatcher.dispatchBlocking(
                 "ListRecoverableTables",
                 observer,
                 caller -> backups.listRecoverableTables(request, caller));
@@ -80,26 +83,20 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase {
 
     @Override
     public void restoreTable(RestoreTableRequest request, StreamObserver<Restore> observer) {
-        run("RestoreTable", observer, caller -> backups.restoreTable(request, caller));
+        dispatcher.dispatchBlocking(
+                "RestoreTable", observer, caller -> backups.restoreTable(request, caller));
     }
 
     @Override
     public void describeRestore(DescribeRestoreRequest request, StreamObserver<Restore> observer) {
-        run("DescribeRestore", observer, caller -> backups.describeRestore(request, caller));
+        dispatcher.dispatchBlocking(
+                "DescribeRestore", observer, caller -> backups.describeRestore(request, caller));
     }
 
     @Override
     public void restoreItems(
             RestoreItemsRequest request, StreamObserver<RestoreItemsResponse> observer) {
-        run("RestoreItems", observer, caller -> backups.restoreItems(request, caller));
-    }
-
-    private <R> void run(String operation, StreamObserver<R> observer, Function<Caller, R> call) {
-        dispatcher.dispatch(
-                operation,
-                observer,
-                caller ->
-                        CompletableFuture.supplyAsync(
-                                () -> call.apply(caller), Thread::startVirtualThread));
+        dispatcher.dispatchBlocking(
+                "RestoreItems", observer, caller -> backups.restoreItems(request, caller));
     }
 }

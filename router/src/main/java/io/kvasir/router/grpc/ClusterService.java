@@ -20,6 +20,7 @@ import io.kvasir.proto.v1.SplitPartitionRequest;
 import io.kvasir.proto.v1.TransferLeaderRequest;
 import io.kvasir.proto.v1.WatchMapRequest;
 import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.control.AdminMethods;
 import io.kvasir.routing.map.ClusterMap;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,47 +42,47 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void describeCluster(
             DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> observer) {
-        pass(ClusterGrpc.getDescribeClusterMethod(), request, false, observer);
+        pass(ClusterGrpc.getDescribeClusterMethod(), request, observer);
     }
 
     @Override
     public void splitPartition(
             SplitPartitionRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getSplitPartitionMethod(), request, true, observer);
+        pass(ClusterGrpc.getSplitPartitionMethod(), request, observer);
     }
 
     @Override
     public void mergePartitions(
             MergePartitionsRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getMergePartitionsMethod(), request, true, observer);
+        pass(ClusterGrpc.getMergePartitionsMethod(), request, observer);
     }
 
     @Override
     public void movePartition(
             MovePartitionRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getMovePartitionMethod(), request, true, observer);
+        pass(ClusterGrpc.getMovePartitionMethod(), request, observer);
     }
 
     @Override
     public void transferLeader(
             TransferLeaderRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getTransferLeaderMethod(), request, true, observer);
+        pass(ClusterGrpc.getTransferLeaderMethod(), request, observer);
     }
 
     @Override
     public void changeNode(ChangeNodeRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getChangeNodeMethod(), request, true, observer);
+        pass(ClusterGrpc.getChangeNodeMethod(), request, observer);
     }
 
     @Override
     public void listOperations(
             ListOperationsRequest request, StreamObserver<ListOperationsResponse> observer) {
-        pass(ClusterGrpc.getListOperationsMethod(), request, false, observer);
+        pass(ClusterGrpc.getListOperationsMethod(), request, observer);
     }
 
-    private <Q, R> void pass(
-            MethodDescriptor<Q, R> method, Q request, boolean write, StreamObserver<R> observer) {
+    private <Q, R> void pass(MethodDescriptor<Q, R> method, Q request, StreamObserver<R> observer) {
         String name = Objects.requireNonNull(method.getBareMethodName());
+        boolean write = AdminMethods.isWrite(method);
         dispatcher.dispatch(
                 name,
                 observer,

@@ -19,6 +19,7 @@ import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.Zones;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.control.AdminMethods;
 import io.kvasir.routing.map.ClusterMap;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import java.util.Objects;
@@ -107,23 +108,27 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 request.hasMap() || !map.isComplete()
                         ? request
                         : request.toBuilder().setMap(map.toUpdate()).build();
-        pass(MaintenanceGrpc.getRecoverClusterMethod(), withMap, true, observer);
+        pass(MaintenanceGrpc.getRecoverClusterMethod(), withMap, observer);
     }
 
     @Override
     public void recoverPartitions(
             RecoverPartitionsRequest request, StreamObserver<RecoverPartitionsResponse> observer) {
-        pass(MaintenanceGrpc.getRecoverPartitionsMethod(), request, true, observer);
+        pass(MaintenanceGrpc.getRecoverPartitionsMethod(), request, observer);
     }
 
     @Override
     public void describeZones(DescribeZonesRequest request, StreamObserver<Zones> observer) {
-        pass(MaintenanceGrpc.getDescribeZonesMethod(), request, false, observer);
+        pass(MaintenanceGrpc.getDescribeZonesMethod(), request, observer);
     }
 
     @Override
     public void setLeaderZone(SetLeaderZoneRequest request, StreamObserver<Zones> observer) {
-        pass(MaintenanceGrpc.getSetLeaderZoneMethod(), request, true, observer);
+        pass(MaintenanceGrpc.getSetLeaderZoneMethod(), request, observer);
+    }
+
+    private <Q, R> void pass(MethodDescriptor<Q, R> method, Q request, StreamObserver<R> observer) {
+        pass(method, request, AdminMethods.isWrite(method), observer);
     }
 
     private <Q, R> void pass(

@@ -1,5 +1,6 @@
 package io.kvasir.router.grpc;
 
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.jobs.region.GlobalTables;
@@ -19,7 +20,9 @@ import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.router.access.TableWarnings;
+import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingCore;
+import java.util.concurrent.CompletableFuture;
 
 /// The `kvasir.v1.Tables` service. It forwards requests to the control plane's leader and updates
 /// the cached map from each response immediately.
@@ -50,12 +53,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                     if (request.getSettings().hasResourcePolicy()) {
                         validate(request.getSettings().getResourcePolicy());
                     }
-                    return core.catalog()
-                            .call(
-                                    TablesGrpc.getCreateTableMethod(),
-                                    request,
-                                    true,
-                                    caller.deadline())
+                    return forward(TablesGrpc.getCreateTableMethod(), request, caller)
                             .thenApply(this::withWarnings);
                 });
     }
@@ -69,12 +67,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                     if (request.getResourcePolicyChange().hasPolicy()) {
                         validate(request.getResourcePolicyChange().getPolicy());
                     }
-                    return core.catalog()
-                            .call(
-                                    TablesGrpc.getUpdateTableMethod(),
-                                    request,
-                                    true,
-                                    caller.deadline())
+                    return forward(TablesGrpc.getUpdateTableMethod(), request, caller)
                             .thenApply(this::withWarnings);
                 });
     }
@@ -86,12 +79,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                 "DescribeTable",
                 observer,
                 caller ->
-                        core.catalog()
-                                .call(
-                                        TablesGrpc.getDescribeTableMethod(),
-                                        request,
-                                        false,
-                                        caller.deadline())
+                        forward(TablesGrpc.getDescribeTableMethod(), request, caller)
                                 .thenApply(this::withWarnings));
     }
 
@@ -100,13 +88,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
         dispatcher.dispatch(
                 "ListTables",
                 observer,
-                caller ->
-                        core.catalog()
-                                .call(
-                                        TablesGrpc.getListTablesMethod(),
-                                        request,
-                                        false,
-                                        caller.deadline()));
+                caller -> forward(TablesGrpc.getListTablesMethod(), request, caller));
     }
 
     @Override
@@ -128,13 +110,12 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
         dispatcher.dispatch(
                 "ListHotKeys",
                 observer,
-                caller ->
-                        core.catalog()
-                                .call(
-                                        TablesGrpc.getListHotKeysMethod(),
-                                        request,
-                                        false,
-                                        caller.deadline()));
+                caller -> forward(TablesGrpc.getListHotKeysMethod(), request, caller));
+    }
+
+    private <Q, R> CompletableFuture<R> forward(
+            MethodDescriptor<Q, R> method, Q request, Caller caller) {
+        return core.catalog().call(method, request, caller.deadline());
     }
 
     /// The control plane stores policies without parsing them.

@@ -69,7 +69,8 @@ public final class TableCatalog {
 
     /// Forwards a request to the control plane's leader and caches the table in its response.
     public <Q, R> CompletableFuture<R> call(
-            MethodDescriptor<Q, R> method, Q request, boolean write, Deadline deadline) {
+            MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
+        boolean write = AdminMethods.isWrite(method);
         return leaderBuild
                 .check(request, deadline)
                 .thenCompose(checked -> controlPlane.call(method, request, write, deadline))
