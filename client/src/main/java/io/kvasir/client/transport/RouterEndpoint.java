@@ -11,6 +11,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.MessageLimits;
+import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.ErrorDetail;
 import io.kvasir.proto.v1.ExchangeReply;
 import io.kvasir.proto.v1.ExchangeRequest;
@@ -232,7 +233,9 @@ final class RouterEndpoint {
     /// Returns null if the request needs a unary call.
     private <Q> ExchangeRequest.@Nullable Builder message(
             MethodDescriptor<Q, ?> descriptor, Q request) {
-        DataMethod<Q, ?, ?> method = DataMethods.of(descriptor);
+        // Loading the list takes tens of milliseconds, which an administrative command can save.
+        boolean isData = DataGrpc.SERVICE_NAME.equals(descriptor.getServiceName());
+        DataMethod<Q, ?, ?> method = isData ? DataMethods.of(descriptor) : null;
         if (method == null || method.exchange().isEmpty()) {
             return null;
         }
