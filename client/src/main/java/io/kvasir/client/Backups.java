@@ -208,7 +208,7 @@ public final class Backups {
             if (!isRunning.test(state)) {
                 return state;
             }
-            KvasirClient.sleep(pause);
+            Blocking.sleep(pause);
         }
     }
 

@@ -1,12 +1,7 @@
 package io.kvasir.client;
 
-import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
-import io.kvasir.client.transport.Retries;
 import io.kvasir.client.transport.Retries.Kind;
-import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.error.RequestFailedException;
-import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.table.IndexChange;
 import io.kvasir.model.table.StreamChange;
@@ -14,20 +9,16 @@ import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSize;
-import io.kvasir.proto.Errors;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.TablesGrpc;
-import java.time.Duration;
+import io.kvasir.proto.v1.WriteItemResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,22 +34,13 @@ import org.jspecify.annotations.Nullable;
 ///         .thenAccept(result -> System.out.println(result.item()));
 /// ```
 public final class KvasirAsyncClient {
-    private final Retries retries;
+    private final AsyncCalls calls;
     private final Requests requests;
-    private final ClientConfig config;
-    private final Executor callbacks;
     private final @Nullable ClientCache cache;
 
-    KvasirAsyncClient(
-            Retries retries,
-            Requests requests,
-            ClientConfig config,
-            Executor callbacks,
-            @Nullable ClientCache cache) {
-        this.retries = retries;
+    KvasirAsyncClient(AsyncCalls calls, Requests requests, @Nullable ClientCache cache) {
+        this.calls = calls;
         this.requests = requests;
-        this.config = config;
-        this.callbacks = callbacks;
         this.cache = cache;
     }
 
@@ -69,58 +51,44 @@ public final class KvasirAsyncClient {
             if (hit != null) {
                 return CompletableFuture.completedFuture(hit);
             }
-            var miss = cache.miss(request, deadline(request.read().timeout()));
+            var miss = cache.miss(request, calls.deadline(request.read().timeout()));
             if (miss != null) {
-                return answer(miss.call(), miss.result());
+                return calls.run(miss.call(), miss.result());
             }
         }
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getGetItemMethod(),
-                                requests.of(request),
-                                Kind.READ,
-                                deadline(request.read().timeout())),
+        return calls.send(
+                DataGrpc.getGetItemMethod(),
+                () -> requests.of(request),
+                Kind.READ,
+                request.read().timeout(),
                 reply -> Replies.of(reply, request.read().session()));
     }
 
     /// See [KvasirClient#put].
     public CompletableFuture<WriteResult> put(PutItem request) {
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getPutItemMethod(),
-                                requests.of(request),
-                                kind(request.write()),
-                                deadline(request.write().timeout())),
-                reply -> Replies.of(reply, request.write().session()),
-                failure -> VersionCheck.explain(failure, request.table(), request.write()));
+        return write(
+                DataGrpc.getPutItemMethod(),
+                () -> requests.of(request),
+                request.table(),
+                request.write());
     }
 
     /// See [KvasirClient#update].
     public CompletableFuture<WriteResult> update(UpdateItem request) {
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getUpdateItemMethod(),
-                                requests.of(request),
-                                kind(request.write()),
-                                deadline(request.write().timeout())),
-                reply -> Replies.of(reply, request.write().session()),
-                failure -> VersionCheck.explain(failure, request.table(), request.write()));
+        return write(
+                DataGrpc.getUpdateItemMethod(),
+                () -> requests.of(request),
+                request.table(),
+                request.write());
     }
 
     /// See [KvasirClient#delete].
     public CompletableFuture<WriteResult> delete(DeleteItem request) {
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getDeleteItemMethod(),
-                                requests.of(request),
-                                kind(request.write()),
-                                deadline(request.write().timeout())),
-                reply -> Replies.of(reply, request.write().session()),
-                failure -> VersionCheck.explain(failure, request.table(), request.write()));
+        return write(
+                DataGrpc.getDeleteItemMethod(),
+                () -> requests.of(request),
+                request.table(),
+                request.write());
     }
 
     /// Reads one page of a query.
@@ -130,51 +98,54 @@ public final class KvasirAsyncClient {
             if (hit != null) {
                 return CompletableFuture.completedFuture(hit);
             }
-            var miss = cache.miss(request, deadline(request.read().timeout()));
+            var miss = cache.miss(request, calls.deadline(request.read().timeout()));
             if (miss != null) {
-                return answer(miss.call(), miss.result());
+                return calls.run(miss.call(), miss.result());
             }
         }
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getQueryMethod(),
-                                requests.of(request),
-                                Kind.READ,
-                                deadline(request.read().timeout())),
+        return calls.send(
+                DataGrpc.getQueryMethod(),
+                () -> requests.of(request),
+                Kind.READ,
+                request.read().timeout(),
                 reply -> Replies.of(reply, request.read().session()));
     }
 
     /// Reads one page of a scan.
     public CompletableFuture<PageResult> scan(Scan request) {
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getScanMethod(),
-                                requests.of(request),
-                                Kind.READ,
-                                deadline(request.read().timeout())),
+        return calls.send(
+                DataGrpc.getScanMethod(),
+                () -> requests.of(request),
+                Kind.READ,
+                request.read().timeout(),
                 reply -> Replies.of(reply, request.read().session()));
     }
 
     /// Reads items by key, retrying unprocessed keys until the deadline.
     public CompletableFuture<BatchGetResult> batchGet(BatchGet request) {
         if (cache != null && ClientCache.serves(request)) {
-            var rest = cache.lookUp(request, deadline(request.read().timeout()));
-            return answer(rest.call(), rest.result());
+            var rest = cache.lookUp(request, calls.deadline(request.read().timeout()));
+            return calls.run(rest.call(), rest.result());
         }
-        return answer(
+        return calls.run(
                 () ->
-                        new BatchGetCall(retries, request, deadline(request.read().timeout()))
+                        new BatchGetCall(
+                                        calls.retries(),
+                                        request,
+                                        calls.deadline(request.read().timeout()))
                                 .start(),
                 Function.identity());
     }
 
     /// Puts and deletes items, retrying unprocessed writes until the deadline.
     public CompletableFuture<BatchWriteResult> batchWrite(BatchWrite request) {
-        return answer(
+        return calls.run(
                 () ->
-                        new BatchWriteCall(retries, requests, request, deadline(request.timeout()))
+                        new BatchWriteCall(
+                                        calls.retries(),
+                                        requests,
+                                        request,
+                                        calls.deadline(request.timeout()))
                                 .start(),
                 Function.identity());
     }
@@ -182,39 +153,32 @@ public final class KvasirAsyncClient {
     /// Writes atomically across any tables. A [TransactionCanceledException] has a reason for each
     /// action.
     public CompletableFuture<TransactResult> transactWrite(TransactWrite request) {
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getTransactWriteMethod(),
-                                TransactionMessages.of(
-                                        request, requests.token(request.clientRequestToken())),
-                                kind(request.clientRequestToken()),
-                                deadline(request.timeout())),
+        return calls.send(
+                DataGrpc.getTransactWriteMethod(),
+                () -> TransactionMessages.of(request, requests.token(request.clientRequestToken())),
+                calls.writeKind(request.clientRequestToken()),
+                request.timeout(),
                 TransactionMessages::of,
                 failure -> VersionCheck.explain(failure, request));
     }
 
     /// Reads items from one consistent snapshot.
     public CompletableFuture<TransactResult> transactGet(TransactGet request) {
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getTransactGetMethod(),
-                                TransactionMessages.of(request),
-                                Kind.READ,
-                                deadline(request.timeout())),
+        return calls.send(
+                DataGrpc.getTransactGetMethod(),
+                () -> TransactionMessages.of(request),
+                Kind.READ,
+                request.timeout(),
                 TransactionMessages::of);
     }
 
     /// Runs one PartiQL statement; a SELECT returns one page.
     public CompletableFuture<StatementPage> execute(ExecuteStatement request) {
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getExecuteStatementMethod(),
-                                TransactionMessages.of(request),
-                                request.statement().isRead() ? Kind.READ : Kind.WRITE,
-                                deadline(request.read().timeout())),
+        return calls.send(
+                DataGrpc.getExecuteStatementMethod(),
+                () -> TransactionMessages.of(request),
+                request.statement().isRead() ? Kind.READ : Kind.WRITE,
+                request.read().timeout(),
                 reply -> TransactionMessages.of(reply, request.read().session()));
     }
 
@@ -222,15 +186,11 @@ public final class KvasirAsyncClient {
     /// result for each.
     public CompletableFuture<List<StatementResult>> executeBatch(
             List<Statement> statements, ReadSettings read) {
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getBatchExecuteStatementMethod(),
-                                TransactionMessages.of(statements, read),
-                                statements.stream().allMatch(Statement::isRead)
-                                        ? Kind.READ
-                                        : Kind.WRITE,
-                                deadline(read.timeout())),
+        return calls.send(
+                DataGrpc.getBatchExecuteStatementMethod(),
+                () -> TransactionMessages.of(statements, read),
+                statements.stream().allMatch(Statement::isRead) ? Kind.READ : Kind.WRITE,
+                read.timeout(),
                 TransactionMessages::of);
     }
 
@@ -240,14 +200,11 @@ public final class KvasirAsyncClient {
     ///   it was built without tokens
     public CompletableFuture<TransactResult> executeTransaction(
             List<Statement> statements, Optional<String> clientRequestToken) {
-        return answer(
-                () ->
-                        retries.call(
-                                DataGrpc.getExecuteTransactionMethod(),
-                                TransactionMessages.of(
-                                        statements, requests.token(clientRequestToken)),
-                                kind(clientRequestToken),
-                                deadline(Optional.empty())),
+        return calls.send(
+                DataGrpc.getExecuteTransactionMethod(),
+                () -> TransactionMessages.of(statements, requests.token(clientRequestToken)),
+                calls.writeKind(clientRequestToken),
+                Optional.empty(),
                 TransactionMessages::of);
     }
 
@@ -268,50 +225,32 @@ public final class KvasirAsyncClient {
             KeySchema schema,
             List<TableIndex> indexes,
             Optional<StreamSettings> stream) {
-        return answer(
-                () ->
-                        retries.call(
-                                TablesGrpc.getCreateTableMethod(),
-                                Requests.createTable(name, schema, indexes, stream),
-                                Kind.WRITE,
-                                deadline(Optional.empty())),
+        return calls.admin(
+                TablesGrpc.getCreateTableMethod(),
+                () -> Requests.createTable(name, schema, indexes, stream),
                 Replies::of);
     }
 
     /// See [KvasirClient#describeTable].
     public CompletableFuture<TableDescription> describeTable(String name) {
-        return answer(
-                () ->
-                        retries.call(
-                                TablesGrpc.getDescribeTableMethod(),
-                                Requests.describeTable(name),
-                                Kind.READ,
-                                deadline(Optional.empty())),
+        return calls.admin(
+                TablesGrpc.getDescribeTableMethod(),
+                () -> Requests.describeTable(name),
                 Replies::of);
     }
 
     /// See [KvasirClient#tableSize].
     public CompletableFuture<Optional<TableSize>> tableSize(String table) {
-        return answer(
-                () ->
-                        retries.call(
-                                TablesGrpc.getDescribeTableMethod(),
-                                Requests.tableSize(table),
-                                Kind.READ,
-                                deadline(Optional.empty())),
+        return calls.admin(
+                TablesGrpc.getDescribeTableMethod(),
+                () -> Requests.tableSize(table),
                 Replies::size);
     }
 
     /// See [KvasirClient#deleteTable].
     public CompletableFuture<TableDescription> deleteTable(String name) {
-        return answer(
-                () ->
-                        retries.call(
-                                TablesGrpc.getDeleteTableMethod(),
-                                Requests.deleteTable(name),
-                                Kind.WRITE,
-                                deadline(Optional.empty())),
-                Replies::of);
+        return calls.admin(
+                TablesGrpc.getDeleteTableMethod(), () -> Requests.deleteTable(name), Replies::of);
     }
 
     /// See [KvasirClient#createIndex].
@@ -334,38 +273,26 @@ public final class KvasirAsyncClient {
 
     /// See [KvasirClient#describeExpiry].
     public CompletableFuture<Expiry> describeExpiry(String table) {
-        return answer(
-                () ->
-                        retries.call(
-                                TablesGrpc.getDescribeTableMethod(),
-                                Requests.describeTable(table),
-                                Kind.READ,
-                                deadline(Optional.empty())),
+        return calls.admin(
+                TablesGrpc.getDescribeTableMethod(),
+                () -> Requests.describeTable(table),
                 Replies::expiry);
     }
 
     /// See [KvasirClient#updateTable].
     public CompletableFuture<TableDescription> updateTable(String table, TableChange change) {
-        return answer(
-                () ->
-                        retries.call(
-                                TablesGrpc.getUpdateTableMethod(),
-                                TableSettingsCodec.toWire(new TableName(table), change),
-                                Kind.WRITE,
-                                deadline(Optional.empty())),
+        return calls.admin(
+                TablesGrpc.getUpdateTableMethod(),
+                () -> TableSettingsCodec.toWire(new TableName(table), change),
                 Replies::of);
     }
 
     /// See [KvasirClient#updateExpiry(String, Optional, boolean)].
     public CompletableFuture<Expiry> updateExpiry(
             String table, Optional<String> attribute, boolean returnsExpired) {
-        return answer(
-                () ->
-                        retries.call(
-                                TablesGrpc.getUpdateTableMethod(),
-                                Requests.updateExpiry(table, attribute, returnsExpired),
-                                Kind.WRITE,
-                                deadline(Optional.empty())),
+        return calls.admin(
+                TablesGrpc.getUpdateTableMethod(),
+                () -> Requests.updateExpiry(table, attribute, returnsExpired),
                 Replies::expiry);
     }
 
@@ -374,91 +301,36 @@ public final class KvasirAsyncClient {
     /// @param after the name to start after; empty to start at the first
     /// @param limit 1 to 100
     public CompletableFuture<TablePage> listTables(Optional<String> after, int limit) {
-        return answer(
-                () ->
-                        retries.call(
-                                TablesGrpc.getListTablesMethod(),
-                                Requests.listTables(after, limit),
-                                Kind.READ,
-                                deadline(Optional.empty())),
+        return calls.admin(
+                TablesGrpc.getListTablesMethod(),
+                () -> Requests.listTables(after, limit),
                 Replies::of);
     }
 
     /// Describes the cluster's nodes and partitions, in the types of the gRPC protocol.
     public CompletableFuture<DescribeClusterResponse> describeCluster() {
-        return answer(
-                () ->
-                        retries.call(
-                                ClusterGrpc.getDescribeClusterMethod(),
-                                DescribeClusterRequest.getDefaultInstance(),
-                                Kind.READ,
-                                deadline(Optional.empty())),
+        return calls.admin(
+                ClusterGrpc.getDescribeClusterMethod(),
+                DescribeClusterRequest::getDefaultInstance,
                 Function.identity());
     }
 
-    /// Sends one administrative request.
-    <Q, R> CompletableFuture<R> admin(MethodDescriptor<Q, R> method, Q request, Kind kind) {
-        return answer(
-                () -> retries.call(method, request, kind, deadline(Optional.empty())),
-                Function.identity());
+    /// Sends one request with the default timeout.
+    <Q, R> CompletableFuture<R> send(MethodDescriptor<Q, R> method, Q request, Kind kind) {
+        return calls.send(method, () -> request, kind, Optional.empty(), Function.identity());
     }
 
-    private Kind kind(WriteSettings write) {
-        return kind(write.clientRequestToken());
-    }
-
-    private Kind kind(Optional<String> clientRequestToken) {
-        if (clientRequestToken.isPresent()) {
-            return Kind.WRITE_WITH_OWN_TOKEN;
-        }
-        return config.tokens() ? Kind.REPEATABLE_WRITE : Kind.WRITE;
-    }
-
-    private Deadline deadline(Optional<Duration> timeout) {
-        return Deadline.after(timeout.orElse(config.timeout()).toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    private <R, T> CompletableFuture<T> answer(
-            Supplier<CompletableFuture<R>> call, Function<R, T> result) {
-        return answer(call, result, KvasirException::of);
-    }
-
-    private <R, T> CompletableFuture<T> answer(
-            Supplier<CompletableFuture<R>> call,
-            Function<R, T> result,
-            Function<RequestFailure, KvasirException> exception) {
-        CompletableFuture<R> reply;
-        try {
-            reply = call.get();
-        } catch (InvalidArgumentException invalid) {
-            return CompletableFuture.failedFuture(KvasirException.of(Errors.of(invalid)));
-        }
-        CompletableFuture<T> answered =
-                reply.handleAsync(
-                        (value, thrown) -> {
-                            if (thrown == null) {
-                                return result.apply(value);
-                            }
-                            throw asKvasir(thrown, exception);
-                        },
-                        callbacks);
-        var unused =
-                answered.whenComplete((value, thrown) -> {
-                    if (answered.isCancelled()) {
-                        reply.cancel(false);
-                    }
-                });
-        return answered;
-    }
-
-    private static RuntimeException asKvasir(
-            Throwable thrown, Function<RequestFailure, KvasirException> exception) {
-        Throwable cause = Errors.cause(thrown);
-        if (cause instanceof RequestFailedException failed) {
-            return exception.apply(failed.failure());
-        }
-        return cause instanceof RuntimeException unchecked
-                ? unchecked
-                : new CompletionException(cause);
+    private <Q> CompletableFuture<WriteResult> write(
+            MethodDescriptor<Q, WriteItemResponse> method,
+            Supplier<Q> request,
+            String table,
+            WriteSettings write) {
+        return calls.send(
+                method,
+                request,
+                calls.writeKind(write.clientRequestToken()),
+                write.timeout(),
+                reply -> Replies.of(reply, write.session()),
+                failure -> VersionCheck.explain(failure, table, write));
     }
 }

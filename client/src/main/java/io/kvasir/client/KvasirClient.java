@@ -1,16 +1,12 @@
 package io.kvasir.client;
 
+import static io.kvasir.client.Blocking.await;
+
 import io.grpc.MethodDescriptor;
 import io.kvasir.client.transport.Connector;
 import io.kvasir.client.transport.Credentials;
-import io.kvasir.client.transport.DirectTransport;
-import io.kvasir.client.transport.Endpoints;
 import io.kvasir.client.transport.Failover;
-import io.kvasir.client.transport.InvalidatingTransport;
-import io.kvasir.client.transport.PortCheckingTransport;
-import io.kvasir.client.transport.Retries;
 import io.kvasir.client.transport.Retries.Kind;
-import io.kvasir.client.transport.RouterTransport;
 import io.kvasir.client.transport.Transport;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema;
@@ -18,30 +14,14 @@ import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableSize;
-import io.kvasir.proto.Errors;
 import io.kvasir.proto.v1.DescribeClusterResponse;
-import io.kvasir.routing.RoutingConfig;
-import io.kvasir.routing.RoutingCore;
-import io.kvasir.routing.cache.ReplyCache;
-import io.kvasir.routing.events.RoutingEvents;
-import io.kvasir.routing.retry.Backoff;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// A blocking, thread-safe client of a Kvasir cluster. Create one and reuse it.
@@ -62,47 +42,14 @@ import java.util.random.RandomGenerator;
 public final class KvasirClient implements AutoCloseable {
     private static final long TABLE_POLL_MILLIS = 20;
 
-    private final Transport transport;
-    private final ScheduledExecutorService timer;
-    private final ExecutorService callbacks;
     private final ClientConfig config;
+    private final ClientRuntime runtime;
     private final KvasirAsyncClient async;
-    private final Backoff backoff;
-    private final RandomGenerator random;
-    private final Optional<ClientCache> cache;
 
     private KvasirClient(ClientConfig config, Transport transport, RandomGenerator random) {
         this.config = config;
-
-        this.timer =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofPlatform().daemon().name("kvasir-client-timer").factory());
-        this.callbacks =
-                Executors.newThreadPerTaskExecutor(
-                        Thread.ofVirtual().name("kvasir-client-", 0).factory());
-        Optional<Supplier<String>> tokens =
-                config.tokens()
-                        ? Optional.of(() -> UUID.randomUUID().toString())
-                        : Optional.empty();
-        this.random = random;
-        this.backoff = new Backoff(config.pauseMin(), config.pauseMax());
-        Optional<ReplyCache> replies =
-                config.cache()
-                        .map(settings ->
-                                ClientCache.polling(transport, settings.bytesMax(), timer));
-        this.transport =
-                replies.isPresent()
-                        ? new InvalidatingTransport(transport, replies.get())
-                        : transport;
-        Retries retries = new Retries(this.transport, backoff, timer, random);
-        Requests requests = new Requests(tokens);
-        this.cache =
-                replies.map(each ->
-                        new ClientCache(
-                                each, config.cache().orElseThrow().bound(), retries, requests));
-        this.async =
-                new KvasirAsyncClient(
-                        retries, requests, config, this::callBack, cache.orElse(null));
+        this.runtime = new ClientRuntime(config, transport, random);
+        this.async = runtime.async();
     }
 
     /// Creates a client with default settings.
@@ -131,13 +78,13 @@ public final class KvasirClient implements AutoCloseable {
 
     /// Returns the statistics of this client's [cache][Builder#cache]; all zero if it has none.
     public CacheStatistics cacheStatistics() {
-        return cache.map(ClientCache::statistics).orElse(CacheStatistics.NONE);
+        return runtime.cacheStatistics();
     }
 
     /// Returns the region that serves item requests: 0 for the client's own, or the position of a
     /// [failover region][Builder#failover], from 1.
     public int activeRegion() {
-        return transport instanceof Failover regions ? regions.activeRegion() : 0;
+        return runtime.activeRegion();
     }
 
     /// Returns a view of a table whose items map to records of one type.
@@ -235,27 +182,7 @@ public final class KvasirClient implements AutoCloseable {
     /// @param concurrency the maximum number of segments to scan at once
     /// @param pages called for each page, from several threads concurrently
     public void scan(Scan request, int segments, int concurrency, Consumer<PageResult> pages) {
-        try (ExecutorService workers =
-                Executors.newFixedThreadPool(
-                        Math.min(segments, concurrency), Thread.ofVirtual().factory())) {
-            List<Future<?>> running = new ArrayList<>();
-            for (int i = 0; i < segments; i++) {
-                Scan segment = request.segment(i, segments);
-                running.add(workers.submit(() -> pages(segment).forEach(pages)));
-            }
-            try {
-                for (Future<?> segment : running) {
-                    segment.get();
-                }
-            } catch (ExecutionException e) {
-                running.forEach(segment -> segment.cancel(true));
-                throw unchecked(e.getCause() == null ? e : e.getCause());
-            } catch (InterruptedException e) {
-                running.forEach(segment -> segment.cancel(true));
-                Thread.currentThread().interrupt();
-                throw new CompletionException(e);
-            }
-        }
+        ParallelScan.run(request, segments, concurrency, segment -> pages(segment).forEach(pages));
     }
 
     /// Reads items by key. Keys that could not be read before the deadline are reported as
@@ -293,7 +220,7 @@ public final class KvasirClient implements AutoCloseable {
         long start = System.nanoTime();
         while (table.state() == TableDescription.State.CREATING
                 && System.nanoTime() - start < config.timeout().toNanos()) {
-            sleep(TABLE_POLL_MILLIS);
+            Blocking.sleep(TABLE_POLL_MILLIS);
             table = describeTable(name);
         }
         return table;
@@ -324,12 +251,7 @@ public final class KvasirClient implements AutoCloseable {
     /// after this method returns, and earlier ones if the request selects them. The caller must
     /// close it.
     public Changes changes(Watch request) {
-        try {
-            return new Changes(request, transport::watch, backoff, random, callbacks)
-                    .awaitStart(config.timeout());
-        } catch (InvalidArgumentException invalid) {
-            throw KvasirException.of(Errors.of(invalid));
-        }
+        return runtime.changes(request, config.timeout());
     }
 
     /// Opens a reader of a table's future changes.
@@ -436,7 +358,7 @@ public final class KvasirClient implements AutoCloseable {
         return new BlockingCalls() {
             @Override
             public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Kind kind) {
-                return await(async.admin(method, request, kind));
+                return await(async.send(method, request, kind));
             }
         };
     }
@@ -444,50 +366,7 @@ public final class KvasirClient implements AutoCloseable {
     /// Closes the connections and ends the requests in flight.
     @Override
     public void close() {
-        transport.close();
-        // Retries that are already scheduled still run, so that their futures complete.
-        timer.shutdown();
-        callbacks.shutdown();
-    }
-
-    /// Runs a completion callback; on the calling thread if the client is already closed.
-    private void callBack(Runnable task) {
-        try {
-            callbacks.execute(task);
-        } catch (RejectedExecutionException closed) {
-            task.run();
-        }
-    }
-
-    static void sleep(long millis) {
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CompletionException(e);
-        }
-    }
-
-    private static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.get();
-        } catch (ExecutionException e) {
-            throw unchecked(e.getCause() == null ? e : e.getCause());
-        } catch (InterruptedException e) {
-            future.cancel(false);
-            Thread.currentThread().interrupt();
-            throw new CompletionException(e);
-        }
-    }
-
-    /// Recreates a failure with the caller's stack trace, which one from another thread lacks.
-    private static RuntimeException unchecked(Throwable cause) {
-        if (cause instanceof KvasirException failed) {
-            KvasirException here = failed.copy();
-            here.addSuppressed(failed);
-            return here;
-        }
-        return cause instanceof RuntimeException runtime ? runtime : new CompletionException(cause);
+        runtime.close();
     }
 
     /// An immutable builder of clients: each method returns a modified copy.
@@ -629,8 +508,9 @@ public final class KvasirClient implements AutoCloseable {
             RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
             List<Transport> regions = new ArrayList<>();
             try {
-                regions.add(open());
-                otherRegions.forEach(region -> regions.add(region.open()));
+                regions.add(Transports.open(config, security));
+                otherRegions.forEach(
+                        region -> regions.add(Transports.open(region.config, region.security)));
                 Transport transport =
                         otherRegions.isEmpty()
                                 ? regions.getFirst()
@@ -640,30 +520,6 @@ public final class KvasirClient implements AutoCloseable {
                 regions.forEach(Transport::close);
                 throw e;
             }
-        }
-
-        private Transport open() {
-            Endpoints.rejectUrls(config.endpoints());
-            Connector connector =
-                    config.direct() ? Connector.direct(security) : Connector.toRouters(security);
-            try {
-                return new PortCheckingTransport(
-                        transport(connector), config.endpoints(), connector);
-            } catch (RuntimeException e) {
-                connector.close();
-                throw e;
-            }
-        }
-
-        private Transport transport(Connector connector) {
-            if (!config.direct()) {
-                return new RouterTransport(
-                        config.endpoints(), connector::channel, System::nanoTime);
-            }
-            RoutingConfig routing =
-                    RoutingConfig.of(config.endpoints())
-                            .withCredentials(connector.channelCredentials());
-            return new DirectTransport(RoutingCore.start(routing, RoutingEvents.NONE));
         }
     }
 }
