@@ -50,6 +50,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <kvasir.lint>-Xlint:all,-processing</kvasir.lint>
     <kvasir.failOnWarning>true</kvasir.failOnWarning>
+    <!-- Annotation processing of main sources. Modules that use @RecordBuilder set it to "full". -->
+    <kvasir.proc>none</kvasir.proc>
     <!-- Test classes of one module that run at the same time, each in its own JVM. Modules with many in-process clusters,
          which mostly wait for timeouts, raise the second number. -->
     <kvasir.forks>2</kvasir.forks>
@@ -81,6 +83,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <record-builder.version>52</record-builder.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
@@ -175,6 +178,7 @@
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
+      <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><version>${record-builder.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>${jazzer.version}</version></dependency>
@@ -242,6 +246,7 @@
             <id>default-compile</id>
             <configuration>
               <failOnWarning>${kvasir.failOnWarning}</failOnWarning>
+              <proc>${kvasir.proc}</proc>
               <compilerArgs>
                 <arg>${kvasir.lint}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
@@ -252,6 +257,7 @@
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
                 <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                <path><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-processor</artifactId><version>${record-builder.version}</version></path>
               </annotationProcessorPaths>
             </configuration>
           </execution>

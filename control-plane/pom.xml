@@ -12,9 +12,11 @@
   <properties>
     <!-- What it computes takes long enough for the best code. -->
     <kvasir.testJvm>-XX:+UseSerialGC</kvasir.testJvm>
+    <kvasir.proc>full</kvasir.proc>
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-access</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-proto</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId></dependency>

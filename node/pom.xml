@@ -11,9 +11,11 @@
 
   <properties>
     <kvasir.integrationForks>3</kvasir.integrationForks>
+    <kvasir.proc>full</kvasir.proc>
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-proto</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId></dependency>

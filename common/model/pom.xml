@@ -13,9 +13,11 @@
   <properties>
     <!-- Part of what a user program links against. -->
     <maven.compiler.release>21</maven.compiler.release>
+    <kvasir.proc>full</kvasir.proc>
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>

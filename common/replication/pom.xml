@@ -14,9 +14,11 @@
     <kvasir.integrationForks>3</kvasir.integrationForks>
     <!-- These tests run Raft servers without the runtime module's CarrierWatchdog, so they get spare carriers instead. -->
     <kvasir.testJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djdk.virtualThreadScheduler.parallelism=8</kvasir.testJvm>
+    <kvasir.proc>full</kvasir.proc>
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-model</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-ratis-internals</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>

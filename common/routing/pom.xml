@@ -13,9 +13,11 @@
   <properties>
     <!-- Part of what a user program links against. -->
     <maven.compiler.release>21</maven.compiler.release>
+    <kvasir.proc>full</kvasir.proc>
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-proto</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

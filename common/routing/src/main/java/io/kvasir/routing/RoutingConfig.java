@@ -4,6 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.retry.Backoff;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
 /// @param timeouts the timeouts of single attempts
 /// @param strongIndexReads whether every index read is served as a strong read
 /// @param credentials plain text or TLS, for connections to nodes and control planes
+@RecordBuilder
 public record RoutingConfig(
         List<String> controlPlanes,
         Optional<Path> mapFile,
@@ -25,7 +27,8 @@ public record RoutingConfig(
         Backoff backoff,
         AttemptTimeouts timeouts,
         boolean strongIndexReads,
-        ChannelCredentials credentials) {
+        ChannelCredentials credentials)
+        implements RoutingConfigBuilder.With {
     public static final Backoff BACKOFF_DEFAULT =
             new Backoff(Duration.ofMillis(5), Duration.ofMillis(250));
 
@@ -48,28 +51,6 @@ public record RoutingConfig(
     }
 
     public RoutingConfig withMapFile(Path file) {
-        return new RoutingConfig(
-                controlPlanes,
-                Optional.of(file),
-                zone,
-                backoff,
-                timeouts,
-                strongIndexReads,
-                credentials);
-    }
-
-    public RoutingConfig withZone(String own) {
-        return new RoutingConfig(
-                controlPlanes, mapFile, own, backoff, timeouts, strongIndexReads, credentials);
-    }
-
-    public RoutingConfig withStrongIndexReads(boolean strong) {
-        return new RoutingConfig(
-                controlPlanes, mapFile, zone, backoff, timeouts, strong, credentials);
-    }
-
-    public RoutingConfig withCredentials(ChannelCredentials own) {
-        return new RoutingConfig(
-                controlPlanes, mapFile, zone, backoff, timeouts, strongIndexReads, own);
+        return withMapFile(Optional.of(file));
     }
 }

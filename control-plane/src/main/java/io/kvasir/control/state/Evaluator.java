@@ -354,7 +354,8 @@ public final class Evaluator {
         return entry.isPresent() && !entry.get().isDated()
                 ? Evaluation.done(
                         new PartitionPut(
-                                entry.get().dated(date.now().truncatedTo(ChronoUnit.MILLIS))))
+                                entry.get()
+                                        .withRangeSince(date.now().truncatedTo(ChronoUnit.MILLIS))))
                 : Evaluation.unchanged(new Reply.Done());
     }
 

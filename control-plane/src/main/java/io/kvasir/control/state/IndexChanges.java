@@ -171,7 +171,7 @@ final class IndexChanges {
             settled =
                     isNew || index.number() == entry.indexFilled()
                             ? replaced(settled, index.in(Index.State.ACTIVE))
-                            : settled.withBackfilledIndex(index.number()).withNewRules();
+                            : settled.withIndexFilled(index.number()).withNewRules();
         }
         return settled;
     }

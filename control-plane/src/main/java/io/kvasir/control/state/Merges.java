@@ -135,7 +135,7 @@ final class Merges {
                         && entry.get().range().equals(confirm.range())
                         && entry.get().epoch().compareTo(confirm.epoch()) < 0;
         return due
-                ? Evaluation.done(new PartitionPut(entry.get().withEpoch(confirm.epoch())))
+                ? Evaluation.done(new PartitionPut(entry.get().advancedTo(confirm.epoch())))
                 : Evaluation.unchanged(new Reply.Done());
     }
 }

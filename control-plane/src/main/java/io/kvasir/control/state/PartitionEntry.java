@@ -6,6 +6,7 @@ import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Optional;
 /// @param origin the split that created it; empty for an initial partition
 /// @param rangeSince when its range last changed; `Instant.EPOCH` if not recorded
 /// @param departures the nodes that rebalancing recently moved it off
+@RecordBuilder
 public record PartitionEntry(
         PartitionId id,
         Epoch epoch,
@@ -25,7 +27,8 @@ public record PartitionEntry(
         Optional<NodeId> preferredLeader,
         Optional<PartitionOrigin> origin,
         Instant rangeSince,
-        List<Departure> departures) {
+        List<Departure> departures)
+        implements PartitionEntryBuilder.With {
     public PartitionEntry {
         replicas = List.copyOf(replicas);
         departures = List.copyOf(departures);
@@ -74,62 +77,34 @@ public record PartitionEntry(
         return rangeSince.isAfter(Instant.EPOCH);
     }
 
-    PartitionEntry dated(Instant since) {
-        return new PartitionEntry(
-                id, epoch, range, replicas, formation, preferredLeader, origin, since, departures);
-    }
-
     PartitionEntry formed() {
-        return new PartitionEntry(
-                id,
-                epoch,
-                range,
-                replicas,
-                isReplacing() ? Formation.CHANGED : Formation.FOUNDERS,
-                preferredLeader,
-                Optional.empty(),
-                rangeSince,
-                departures);
+        return withFormation(isReplacing() ? Formation.CHANGED : Formation.FOUNDERS)
+                .withOrigin(Optional.empty());
     }
 
     PartitionEntry with(Optional<NodeId> preferred) {
-        return new PartitionEntry(
-                id, epoch, range, replicas, formation, preferred, origin, rangeSince, departures);
+        return withPreferredLeader(preferred);
     }
 
     PartitionEntry with(Command.ChangeReplicas change) {
         List<NodeId> givers =
                 replicas.stream().map(ReplicaId::node).filter(node -> !change.isTo(node)).toList();
-        return new PartitionEntry(
-                id,
-                epoch,
-                range,
-                change.to(),
-                Formation.CHANGED,
-                change.preferredLeader(),
-                origin,
-                rangeSince,
-                change.balancedAt()
-                        .map(now -> Departure.add(departures, givers, now))
-                        .orElse(departures));
+        return withReplicas(change.to())
+                .withFormation(Formation.CHANGED)
+                .withPreferredLeader(change.preferredLeader())
+                .withDepartures(
+                        change.balancedAt()
+                                .map(now -> Departure.add(departures, givers, now))
+                                .orElse(departures));
     }
 
     /// The partition after a split or merge.
     PartitionEntry changed(Epoch next, KeyRange since, Instant at) {
-        return new PartitionEntry(
-                id,
-                next,
-                since,
-                replicas,
-                Formation.CHANGED,
-                preferredLeader,
-                origin,
-                at,
-                departures);
+        return withEpoch(next).withRange(since).withFormation(Formation.CHANGED).withRangeSince(at);
     }
 
     /// With the same range under a later epoch.
-    PartitionEntry withEpoch(Epoch next) {
+    PartitionEntry advancedTo(Epoch next) {
         return changed(next, range, rangeSince);
     }
 

@@ -5,6 +5,7 @@ import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 /// @param indexFilled the number of a fully backfilled index; partitions see it as active first,
 ///   and clients once all partitions do
 /// @param streamsMade the number of streams ever created, which is also the latest one's number
+@RecordBuilder
 public record TableEntry(
         Table table,
         String token,
@@ -27,7 +29,8 @@ public record TableEntry(
         long rulesSettled,
         int indexesMade,
         int indexFilled,
-        int streamsMade) {
+        int streamsMade)
+        implements TableEntryBuilder.With {
     /// A table that never had rules.
     public TableEntry(Table table, String token) {
         this(table, token, 0, 0);
@@ -49,87 +52,31 @@ public record TableEntry(
     }
 
     TableEntry with(Table changed) {
-        return new TableEntry(
-                changed,
-                token,
-                rulesVersion,
-                expirySince,
-                rulesSettled,
-                indexesMade,
-                indexFilled,
-                streamsMade);
+        return withTable(changed);
     }
 
     /// Increments the rules version, so that partitions receive new rules.
     TableEntry withNewRules() {
-        return withNewRules(expirySince);
-    }
-
-    private TableEntry withNewRules(long since) {
-        return new TableEntry(
-                table,
-                token,
-                rulesVersion + 1,
-                since,
-                rulesSettled,
-                indexesMade,
-                indexFilled,
-                streamsMade);
+        return withRulesVersion(rulesVersion + 1);
     }
 
     /// Sets the TTL status and increments the rules version.
     TableEntry withTtlStatus(ExpiryStatus status, long since) {
-        return with(table.with(status)).withNewRules(since);
+        return with(table.with(status)).withExpirySince(since).withNewRules();
     }
 
     TableEntry settled() {
-        return new TableEntry(
-                table,
-                token,
-                rulesVersion,
-                expirySince,
-                rulesVersion,
-                indexesMade,
-                indexFilled,
-                streamsMade);
+        return withRulesSettled(rulesVersion);
     }
 
     /// @param number the number of the latest index
     TableEntry withIndexes(List<Index> indexes, int number) {
-        return new TableEntry(
-                table.with(indexes),
-                token,
-                rulesVersion,
-                expirySince,
-                rulesSettled,
-                number,
-                indexFilled,
-                streamsMade);
-    }
-
-    TableEntry withBackfilledIndex(int number) {
-        return new TableEntry(
-                table,
-                token,
-                rulesVersion,
-                expirySince,
-                rulesSettled,
-                indexesMade,
-                number,
-                streamsMade);
+        return with(table.with(indexes)).withIndexesMade(number);
     }
 
     /// @param number the number of the latest stream
     TableEntry withStreams(List<ChangeStream> streams, int number) {
-        return new TableEntry(
-                table.withStreams(streams),
-                token,
-                rulesVersion,
-                expirySince,
-                rulesSettled,
-                indexesMade,
-                indexFilled,
-                number);
+        return with(table.withStreams(streams)).withStreamsMade(number);
     }
 
     /// Whether its partitions have yet to receive or finish applying its rules.

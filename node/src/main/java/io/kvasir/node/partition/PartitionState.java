@@ -14,6 +14,7 @@ import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.replication.LogPosition;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tables the table metadata
 /// @param splits this partition's splits, sorted by child; never modified, because states share it
 /// @param merging the partition's role in a merge
+@RecordBuilder
 public record PartitionState(
         Descriptor descriptor,
         Progress progress,
@@ -41,7 +43,8 @@ public record PartitionState(
         LastDeletes lastDeletes,
         KnownTables tables,
         SequencedMap<PartitionId, SplitManifest> splits,
-        Optional<Merging> merging) {
+        Optional<Merging> merging)
+        implements PartitionStateBuilder.With {
     private static final int BYTES_EXPECTED = 64;
     private static final Bytes APPLIED = meta("applied");
     static final Bytes DROPPED = meta("dropped/");
@@ -126,29 +129,16 @@ public record PartitionState(
 
     /// Returns this state as seen by an entry that is assigned its own version.
     public PartitionState asOf(long version) {
-        return new PartitionState(
-                descriptor,
+        return withProgress(
                 new Progress(
                         progress.applied(),
                         progress.term(),
                         progress.number(),
-                        Math.max(progress.hybridTime(), version)),
-                locks,
-                lastDeletes,
-                tables,
-                splits,
-                merging);
+                        Math.max(progress.hybridTime(), version)));
     }
 
     public PartitionState in(Epoch next, KeyRange changed) {
-        return new PartitionState(
-                new Descriptor(partition(), next, changed),
-                progress,
-                locks,
-                lastDeletes,
-                tables,
-                splits,
-                merging);
+        return withDescriptor(new Descriptor(partition(), next, changed));
     }
 
     /// Returns the child's first state.
@@ -209,8 +199,7 @@ public record PartitionState(
 
     private PartitionState with(
             KnownTables known, SequencedMap<PartitionId, SplitManifest> changed) {
-        return new PartitionState(
-                descriptor, progress, locks, lastDeletes, known, changed, merging);
+        return withTables(known).withSplits(changed);
     }
 
     /// Returns the mutations that bring the stored split manifests up to this state.
@@ -235,8 +224,7 @@ public record PartitionState(
     }
 
     PartitionState after(LogPosition position) {
-        return new PartitionState(
-                descriptor, progress.at(position), locks, lastDeletes, tables, splits, merging);
+        return withProgress(progress.at(position));
     }
 
     /// @param locksWithin counts the store's locks in a range, before the entry
@@ -346,14 +334,8 @@ public record PartitionState(
         if (next instanceof Merging.Absorbing absorbing) {
             kept.values().removeIf(split -> split.range().overlaps(absorbing.range()));
         }
-        return new PartitionState(
-                descriptor,
-                progress,
-                locks,
-                lastDeletes,
-                tables,
-                Collections.unmodifiableSequencedMap(kept),
-                Optional.ofNullable(next));
+        return withSplits(Collections.unmodifiableSequencedMap(kept))
+                .withMerging(Optional.ofNullable(next));
     }
 
     private PartitionState withDescriptor(Bytes stored) {

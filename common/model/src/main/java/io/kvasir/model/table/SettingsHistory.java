@@ -1,5 +1,6 @@
 package io.kvasir.model.table;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -12,13 +13,15 @@ import java.util.Optional;
 /// @param decreases the number of decreases on the UTC day of `decreasedAt`
 /// @param onDemandAt the start of the latest on-demand period; empty if the billing mode never
 ///   changed
+@RecordBuilder
 public record SettingsHistory(
         Optional<Instant> increasedAt,
         Optional<Instant> decreasedAt,
         int decreases,
         Optional<Instant> onDemandAt,
         Optional<Instant> tableClassAt,
-        Optional<Instant> insightsAt) {
+        Optional<Instant> insightsAt)
+        implements SettingsHistoryBuilder.With {
     public static final SettingsHistory NONE =
             new SettingsHistory(
                     Optional.empty(),
@@ -58,26 +61,10 @@ public record SettingsHistory(
     }
 
     SettingsHistory withTableClass(TableClass before, TableClass after, Instant at) {
-        return before == after
-                ? this
-                : new SettingsHistory(
-                        increasedAt,
-                        decreasedAt,
-                        decreases,
-                        onDemandAt,
-                        Optional.of(at),
-                        insightsAt);
+        return before == after ? this : withTableClassAt(Optional.of(at));
     }
 
     SettingsHistory withInsights(ThroughputSettings before, ThroughputSettings after, Instant at) {
-        return before.insights() == after.insights()
-                ? this
-                : new SettingsHistory(
-                        increasedAt,
-                        decreasedAt,
-                        decreases,
-                        onDemandAt,
-                        tableClassAt,
-                        Optional.of(at));
+        return before.insights() == after.insights() ? this : withInsightsAt(Optional.of(at));
     }
 }

@@ -3,6 +3,7 @@ package io.kvasir.model.table;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.managed.ManagedState;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Optional;
 ///
 /// @param streams its change streams, newest last; a disabled stream is listed while it is readable
 /// @param size reported only when a single table is described; empty if unknown
+@RecordBuilder
 public record Table(
         TableName name,
         String id,
@@ -25,7 +27,8 @@ public record Table(
         List<ChangeStream> streams,
         Optional<TableSize> size,
         SettingsHistory history,
-        ManagedState managed) {
+        ManagedState managed)
+        implements TableBuilder.With {
     public Table {
         indexes = List.copyOf(indexes);
         streams = List.copyOf(streams);
@@ -122,45 +125,27 @@ public record Table(
     }
 
     public Table in(State other) {
-        return new Table(
-                name, id, keyspace, keySchema, other, createdAt, settings, expiry, indexes, streams,
-                size, history, managed);
+        return withState(other);
     }
 
     public Table with(TableSettings others) {
-        return new Table(
-                name, id, keyspace, keySchema, state, createdAt, others, expiry, indexes, streams,
-                size, history, managed);
+        return withSettings(others);
     }
 
     public Table with(ExpiryStatus status) {
-        return new Table(
-                name, id, keyspace, keySchema, state, createdAt, settings, status, indexes, streams,
-                size, history, managed);
+        return withExpiry(status);
     }
 
     public Table with(List<Index> others) {
-        return new Table(
-                name, id, keyspace, keySchema, state, createdAt, settings, expiry, others, streams,
-                size, history, managed);
-    }
-
-    public Table withStreams(List<ChangeStream> others) {
-        return new Table(
-                name, id, keyspace, keySchema, state, createdAt, settings, expiry, indexes, others,
-                size, history, managed);
+        return withIndexes(others);
     }
 
     public Table with(Optional<TableSize> known) {
-        return new Table(
-                name, id, keyspace, keySchema, state, createdAt, settings, expiry, indexes, streams,
-                known, history, managed);
+        return withSize(known);
     }
 
     public Table with(ManagedState other) {
-        return new Table(
-                name, id, keyspace, keySchema, state, createdAt, settings, expiry, indexes, streams,
-                size, history, other);
+        return withManaged(other);
     }
 
     /// Returns a copy whose history, and that of its indexes, records the differences from `before`
@@ -177,9 +162,7 @@ public record Table(
                                 index.changedFrom(
                                         before.index(index.name()).orElse(index), createdAt, at))
                         .toList();
-        return new Table(
-                name, id, keyspace, keySchema, state, createdAt, settings, expiry, changed, streams,
-                size, recorded, managed);
+        return withIndexes(changed).withHistory(recorded);
     }
 
     /// Returns the newest stream, even if it is disabled.

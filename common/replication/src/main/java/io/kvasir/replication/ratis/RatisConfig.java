@@ -3,6 +3,7 @@ package io.kvasir.replication.ratis;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.ratis.transport.PeerTls;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.Optional;
 ///   this value
 /// @param appendWait how long an append waits for its outcome after leadership is lost
 /// @param tls the transport's certificates; empty means plaintext
+@RecordBuilder
 public record RatisConfig(
         ReplicaId self,
         String listenHost,
@@ -38,7 +40,8 @@ public record RatisConfig(
         int installsMax,
         Duration installPause,
         Duration appendWait,
-        Optional<PeerTls> tls) {
+        Optional<PeerTls> tls)
+        implements RatisConfigBuilder.With {
     public static final int ENTRY_BYTES_MAX = (1 << 20) - RatisSettings.ENTRY_OVERHEAD_BYTES;
 
     /// A larger limit, for groups whose members can hold back such entries until all can read them.
@@ -119,105 +122,12 @@ public record RatisConfig(
                 Optional.empty());
     }
 
+    /// Sets both at once, because each is validated against the other.
     public RatisConfig withElectionTimeouts(Duration min, Duration max) {
-        return new RatisConfig(
-                self,
-                listenHost,
-                listenPort,
-                directory,
-                min,
-                max,
-                entryBytesMax,
-                flush,
-                kept,
-                installsMax,
-                installPause,
-                appendWait,
-                tls);
-    }
-
-    public RatisConfig withEntryBytesMax(int max) {
-        return new RatisConfig(
-                self,
-                listenHost,
-                listenPort,
-                directory,
-                electionTimeoutMin,
-                electionTimeoutMax,
-                max,
-                flush,
-                kept,
-                installsMax,
-                installPause,
-                appendWait,
-                tls);
-    }
-
-    public RatisConfig withFlush(Flush limits) {
-        return new RatisConfig(
-                self,
-                listenHost,
-                listenPort,
-                directory,
-                electionTimeoutMin,
-                electionTimeoutMax,
-                entryBytesMax,
-                limits,
-                kept,
-                installsMax,
-                installPause,
-                appendWait,
-                tls);
-    }
-
-    public RatisConfig withKept(Kept limits) {
-        return new RatisConfig(
-                self,
-                listenHost,
-                listenPort,
-                directory,
-                electionTimeoutMin,
-                electionTimeoutMax,
-                entryBytesMax,
-                flush,
-                limits,
-                installsMax,
-                installPause,
-                appendWait,
-                tls);
+        return with().electionTimeoutMin(min).electionTimeoutMax(max).build();
     }
 
     public RatisConfig withInstalls(int max, Duration pause) {
-        return new RatisConfig(
-                self,
-                listenHost,
-                listenPort,
-                directory,
-                electionTimeoutMin,
-                electionTimeoutMax,
-                entryBytesMax,
-                flush,
-                kept,
-                max,
-                pause,
-                appendWait,
-                tls);
-    }
-
-    public RatisConfig withTls(Optional<PeerTls> peers) {
-        return new RatisConfig(
-                self,
-                listenHost,
-                listenPort,
-                directory,
-                electionTimeoutMin,
-                electionTimeoutMax,
-                entryBytesMax,
-                flush,
-                kept,
-                installsMax,
-                installPause,
-                appendWait,
-                peers);
+        return withInstallsMax(max).withInstallPause(pause);
     }
 }

@@ -3,6 +3,7 @@ package io.kvasir.routing.request;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /// The options that queries and scans share.
@@ -15,6 +16,7 @@ import java.util.Optional;
 /// @param exclusiveStartKey the `lastEvaluatedKey` of the previous page
 /// @param countOnly return the count and no items
 /// @param bytesMax the page ends with the item that takes the evaluated size to this limit
+@RecordBuilder
 public record PageOptions(
         String filter,
         String projection,
@@ -23,7 +25,8 @@ public record PageOptions(
         Optional<Item> exclusiveStartKey,
         boolean countOnly,
         ReadOptions read,
-        long bytesMax) {
+        long bytesMax)
+        implements PageOptionsBuilder.With {
     public static final PageOptions DEFAULT =
             new PageOptions(
                     "", "", Substitutions.NONE, 0, Optional.empty(), false, ReadOptions.EVENTUAL);
@@ -58,44 +61,7 @@ public record PageOptions(
                 Limits.PAGE_BYTES_MAX);
     }
 
-    public PageOptions withSubstitutions(Substitutions placeholders) {
-        return new PageOptions(
-                filter,
-                projection,
-                placeholders,
-                limit,
-                exclusiveStartKey,
-                countOnly,
-                read,
-                bytesMax);
-    }
-
-    public PageOptions withLimit(int items) {
-        return new PageOptions(
-                filter,
-                projection,
-                substitutions,
-                items,
-                exclusiveStartKey,
-                countOnly,
-                read,
-                bytesMax);
-    }
-
     public PageOptions startingAfter(Optional<Item> key) {
-        return new PageOptions(
-                filter, projection, substitutions, limit, key, countOnly, read, bytesMax);
-    }
-
-    public PageOptions withRead(ReadOptions options) {
-        return new PageOptions(
-                filter,
-                projection,
-                substitutions,
-                limit,
-                exclusiveStartKey,
-                countOnly,
-                options,
-                bytesMax);
+        return withExclusiveStartKey(key);
     }
 }

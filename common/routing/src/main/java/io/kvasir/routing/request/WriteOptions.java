@@ -3,6 +3,7 @@ package io.kvasir.routing.request;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.ItemSize;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /// The options of a single-item write.
 ///
@@ -14,6 +15,7 @@ import io.kvasir.model.item.ItemSize;
 /// @param exactCapacity always count the table's indexes in the capacity units, and for a put the
 ///   replaced item
 /// @param collectionBytes report the size of the item collection, if the table has local indexes
+@RecordBuilder
 public record WriteOptions(
         String condition,
         Substitutions substitutions,
@@ -21,7 +23,8 @@ public record WriteOptions(
         boolean returnItemOnConditionFailure,
         String clientRequestToken,
         boolean exactCapacity,
-        boolean collectionBytes) {
+        boolean collectionBytes)
+        implements WriteOptionsBuilder.With {
     public static final WriteOptions DEFAULT =
             new WriteOptions("", Substitutions.NONE, ReturnValues.NONE, false, "", true, false);
 
@@ -55,57 +58,6 @@ public record WriteOptions(
     }
 
     public WriteOptions withCondition(String text, Substitutions placeholders) {
-        return new WriteOptions(
-                text,
-                placeholders,
-                returnValues,
-                returnItemOnConditionFailure,
-                clientRequestToken,
-                exactCapacity,
-                collectionBytes);
-    }
-
-    public WriteOptions withReturnValues(ReturnValues wanted) {
-        return new WriteOptions(
-                condition,
-                substitutions,
-                wanted,
-                returnItemOnConditionFailure,
-                clientRequestToken,
-                exactCapacity,
-                collectionBytes);
-    }
-
-    public WriteOptions withClientRequestToken(String token) {
-        return new WriteOptions(
-                condition,
-                substitutions,
-                returnValues,
-                returnItemOnConditionFailure,
-                token,
-                exactCapacity,
-                collectionBytes);
-    }
-
-    public WriteOptions withExactCapacity(boolean wanted) {
-        return new WriteOptions(
-                condition,
-                substitutions,
-                returnValues,
-                returnItemOnConditionFailure,
-                clientRequestToken,
-                wanted,
-                collectionBytes);
-    }
-
-    public WriteOptions withCollectionBytes(boolean wanted) {
-        return new WriteOptions(
-                condition,
-                substitutions,
-                returnValues,
-                returnItemOnConditionFailure,
-                clientRequestToken,
-                exactCapacity,
-                wanted);
+        return withCondition(text).withSubstitutions(placeholders);
     }
 }

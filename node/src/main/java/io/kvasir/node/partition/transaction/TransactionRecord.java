@@ -6,6 +6,7 @@ import io.kvasir.node.partition.format.ByteReader;
 import io.kvasir.node.partition.format.ByteWriter;
 import io.kvasir.node.partition.format.TokenKey;
 import io.kvasir.node.store.Checksum;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,6 +23,7 @@ import java.util.List;
 /// @param finished whether every participant has applied the decision
 /// @param locks the participating items, with their lock versions once committed
 /// @param version the version of all items if committed; 0 if each partition assigns its own
+@RecordBuilder
 public record TransactionRecord(
         TransactionId transaction,
         State state,
@@ -31,7 +33,8 @@ public record TransactionRecord(
         long changedAtMs,
         boolean finished,
         List<LockedKey> locks,
-        long version) {
+        long version)
+        implements TransactionRecordBuilder.With {
     public static final int KIND = 'R';
     public static final long VALID_MS = Limits.CLIENT_REQUEST_TOKEN_VALID_SECONDS * 1000L;
     private static final int FORMAT = 1;
@@ -83,55 +86,23 @@ public record TransactionRecord(
     /// @param next a version that this partition could assign
     public TransactionRecord committed(long nowMs, List<LockedKey> held, long next) {
         boolean isAfterAll = held.stream().allMatch(lock -> lock.version() < next);
-        return new TransactionRecord(
-                transaction,
-                State.COMMITTED,
-                clientToken,
-                fingerprint,
-                refusedTo,
-                nowMs,
-                false,
-                held,
-                isAfterAll ? next : 0);
+        return decided(State.COMMITTED, nowMs).withLocks(held).withVersion(isAfterAll ? next : 0);
     }
 
     public TransactionRecord aborted(long nowMs) {
-        return new TransactionRecord(
-                transaction,
-                State.ABORTED,
-                clientToken,
-                fingerprint,
-                refusedTo,
-                nowMs,
-                false,
-                locks,
-                0);
+        return decided(State.ABORTED, nowMs).withVersion(0);
+    }
+
+    private TransactionRecord decided(State decision, long nowMs) {
+        return withState(decision).withChangedAtMs(nowMs).withFinished(false);
     }
 
     public TransactionRecord finishedAt(long nowMs) {
-        return new TransactionRecord(
-                transaction,
-                state,
-                clientToken,
-                fingerprint,
-                refusedTo,
-                nowMs,
-                true,
-                locks,
-                version);
+        return withFinished(true).withChangedAtMs(nowMs);
     }
 
     public TransactionRecord refusing(long number) {
-        return new TransactionRecord(
-                transaction,
-                state,
-                clientToken,
-                fingerprint,
-                Math.max(refusedTo, number),
-                changedAtMs,
-                finished,
-                locks,
-                version);
+        return withRefusedTo(Math.max(refusedTo, number));
     }
 
     public boolean isOf(TransactionId id) {

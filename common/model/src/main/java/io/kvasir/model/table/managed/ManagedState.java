@@ -1,5 +1,6 @@
 package io.kvasir.model.table.managed;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
 ///   archived
 /// @param rulesVersion the first version of the table's rules that reflects this state
 /// @param rulesPending whether some partitions may still lack that version
+@RecordBuilder
 public record ManagedState(
         Optional<Recovery> recovery,
         List<String> backupHolds,
@@ -23,7 +25,8 @@ public record ManagedState(
         List<StrongReplica> strongReplicas,
         Optional<Instant> retainedUntil,
         long rulesVersion,
-        boolean rulesPending) {
+        boolean rulesPending)
+        implements ManagedStateBuilder.With {
     public static final ManagedState NONE =
             new ManagedState(
                     Optional.empty(),
@@ -46,108 +49,20 @@ public record ManagedState(
         return replication.filter(each -> each.origin() != 0).isPresent();
     }
 
-    public ManagedState withRecovery(Optional<Recovery> wanted) {
-        return new ManagedState(
-                wanted,
-                backupHolds,
-                fill,
-                restoreSummary,
-                replication,
-                strongReplicas,
-                retainedUntil,
-                rulesVersion,
-                rulesPending);
-    }
-
-    public ManagedState withBackupHolds(List<String> ids) {
-        return new ManagedState(
-                recovery,
-                ids,
-                fill,
-                restoreSummary,
-                replication,
-                strongReplicas,
-                retainedUntil,
-                rulesVersion,
-                rulesPending);
-    }
-
     /// @param job empty for none
     public ManagedState withFill(String job) {
-        return new ManagedState(
-                recovery,
-                backupHolds,
-                Optional.of(job).filter(id -> !id.isEmpty()),
-                restoreSummary,
-                replication,
-                strongReplicas,
-                retainedUntil,
-                rulesVersion,
-                rulesPending);
+        return withFill(Optional.of(job).filter(id -> !id.isEmpty()));
     }
 
     public ManagedState withRestoreSummary(RestoreSummary summary) {
-        return new ManagedState(
-                recovery,
-                backupHolds,
-                fill,
-                Optional.of(summary),
-                replication,
-                strongReplicas,
-                retainedUntil,
-                rulesVersion,
-                rulesPending);
+        return withRestoreSummary(Optional.of(summary));
     }
 
     public ManagedState withReplication(Replication wanted) {
-        return new ManagedState(
-                recovery,
-                backupHolds,
-                fill,
-                restoreSummary,
-                Optional.of(wanted),
-                strongReplicas,
-                retainedUntil,
-                rulesVersion,
-                rulesPending);
-    }
-
-    public ManagedState withStrongReplicas(List<StrongReplica> wanted) {
-        return new ManagedState(
-                recovery,
-                backupHolds,
-                fill,
-                restoreSummary,
-                replication,
-                wanted,
-                retainedUntil,
-                rulesVersion,
-                rulesPending);
-    }
-
-    public ManagedState withRetainedUntil(Optional<Instant> end) {
-        return new ManagedState(
-                recovery,
-                backupHolds,
-                fill,
-                restoreSummary,
-                replication,
-                strongReplicas,
-                end,
-                rulesVersion,
-                rulesPending);
+        return withReplication(Optional.of(wanted));
     }
 
     public ManagedState withRules(long version, boolean pending) {
-        return new ManagedState(
-                recovery,
-                backupHolds,
-                fill,
-                restoreSummary,
-                replication,
-                strongReplicas,
-                retainedUntil,
-                version,
-                pending);
+        return withRulesVersion(version).withRulesPending(pending);
     }
 }
