@@ -1,14 +1,21 @@
 package io.kvasir.bench.compare;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.archive.json.JsonItems;
+import com.google.common.io.Resources;
 import io.kvasir.bench.compare.Result.FirstMinute;
 import io.kvasir.bench.load.WarmUp;
 import io.kvasir.bench.load.Window;
 import io.kvasir.bench.workload.Workload;
+import io.kvasir.cli.terminal.Screen;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
@@ -31,11 +38,26 @@ class ReportTest {
                         "|write|kvasir|1|64|400|200|4.00|1.00|1.00|10%|0|",
                         "|write|kvasir|3|64|200|100|2.00|1.00|1.00|10%|0|",
                         "|write|etcd||64|100|50|1.00|1.00|1.00|10%|0|");
-        assertThat(JsonItems.written(json -> Report.write(json, table)).replaceAll("[\\s\"]", ""))
-                .containsOnlyOnce("first_minute:{cold_start:true,ops_per_s:50.0,")
-                .contains(
-                        "jit_cpu_percent:10.0,baseline_ratio:0.5}",
-                        "partitions:3,baseline_ratio:2.0");
+    }
+
+    @Test
+    void printsResultsAsJson() throws IOException {
+        var warmUp = new WarmUp.Result(List.of(1.234), List.of(5.0), false, Optional.empty());
+        List<Result> results =
+                List.of(
+                        result("kvasir", Workload.TRANSFER, 0, 30)
+                                .with(2, Optional.of(new FirstMinute(window(50), true))),
+                        result("kvasir", Workload.TRANSFER_UNCONTENDED, 2, 90),
+                        Result.of("etcd", Workload.TRANSFER, 64, window(100), warmUp, "timeout"));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        PrintStream print = new PrintStream(out, true, UTF_8);
+        Screen screen = Screen.plain(print, print);
+
+        new OutputOptions().show(screen, true, "etcd", results);
+        NamedFigures.print(screen, new LinkedHashMap<>(Map.of("p50_ms", 2.0)), true);
+
+        assertThat(out.toString(UTF_8))
+                .isEqualTo(Resources.toString(getClass().getResource("results.jsonl"), UTF_8));
     }
 
     @Test

@@ -1,0 +1,209 @@
+package io.kvasir.control.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.io.Resources;
+import com.google.protobuf.TextFormat;
+import io.kvasir.control.console.PartitionsDocument.Order;
+import io.kvasir.control.console.PartitionsDocument.Query;
+import io.kvasir.control.health.NodeCapacity;
+import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.health.Observed;
+import io.kvasir.control.health.ReplicaLoad;
+import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.health.RulesReport;
+import io.kvasir.control.operation.History;
+import io.kvasir.control.operation.Operation;
+import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.placement.plan.ElasticLimits;
+import io.kvasir.control.placement.plan.PlacementLimits;
+import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.Rejection;
+import io.kvasir.control.reconcile.ConsumedUnits;
+import io.kvasir.control.state.ClusterState;
+import io.kvasir.control.state.EntryStamp;
+import io.kvasir.control.state.Formation;
+import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.control.state.StateRecord;
+import io.kvasir.control.state.TableEntry;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Node;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.cluster.StorageId;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.partition.Epoch;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableSize;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.v1.HealthReport;
+import io.kvasir.replication.ReplicaStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Tests of the console's documents, byte for byte. `documents.jsonl` has one per line.
+class ConsoleJsonTest {
+    private static final Instant NOW = Instant.ofEpochSecond(1_700_000_000);
+    private static final Node ALIVE = node("a");
+    private static final Node SILENT = node("b");
+    private static final List<ReplicaId> MEMBERS =
+            Stream.of(ALIVE, SILENT)
+                    .map(node -> new ReplicaId(node.id(), node.storageId()))
+                    .toList();
+    private static final KeyspaceId MUSIC = new KeyspaceId(0x50000000);
+    private static final int INDEX = 0x60000000;
+    private static final KeyRange LEFT = new KeyRange(Bytes.EMPTY, Bytes.ofHex("58000000"));
+    private static final KeyRange RIGHT = new KeyRange(LEFT.end(), null);
+    private static final Plan PLAN =
+            new Plan(List.of(), List.of(new Rejection("p1", "b", "silent 😀")), 1, 0, 1 << 20);
+
+    @Test
+    void documentsKeepTheirForm() throws IOException {
+        Table music = music();
+        ClusterSnapshot snapshot = snapshot(music);
+        TablesDocument tables =
+                new TablesDocument(
+                        snapshot, Map.of(MUSIC.value(), new ConsumedUnits.Rates(3, 0.5)));
+        PlacementLimits limits = new PlacementLimits(2, 2, 0, 1, ElasticLimits.DEFAULT);
+
+        String actual =
+                Stream.of(
+                                cluster(snapshot, tables).written(),
+                                tables.of(music).written(),
+                                new PartitionsDocument(
+                                                snapshot, limits, PLAN, new Query(Order.HEAT, 9, 0))
+                                        .written(),
+                                new PartitionsDocument(
+                                                snapshot, limits, PLAN, new Query(Order.KEY, 9, 7))
+                                        .written(),
+                                new HeatDocument(snapshot.state(), List.of(HeatColumn.of(snapshot)))
+                                        .written(),
+                                new HeatDocument(snapshot.state(), List.of()).written(),
+                                ApiResponse.failed(404, "no \"such\" table").json())
+                        .map(json -> new String(json.array(), UTF_8) + "\n")
+                        .collect(Collectors.joining());
+
+        assertThat(actual)
+                .isEqualTo(Resources.toString(getClass().getResource("documents.jsonl"), UTF_8));
+    }
+
+    private static ClusterDocument cluster(ClusterSnapshot snapshot, TablesDocument tables) {
+        Operation running =
+                new Operation(
+                        Operation.Kind.MOVE,
+                        "p1",
+                        "to c",
+                        "copying",
+                        NOW.minusSeconds(4),
+                        Optional.empty(),
+                        1,
+                        3);
+        Operation ended =
+                new Operation(
+                        Operation.Kind.SPLIT,
+                        "p2",
+                        "in two",
+                        "done",
+                        NOW.minusSeconds(9),
+                        Optional.of(NOW),
+                        0,
+                        0);
+        return new ClusterDocument(
+                snapshot,
+                tables,
+                HealthReport.newBuilder().setVerdict(HealthReport.Verdict.DEGRADED).build(),
+                new History(new LinkedHashMap<>(Map.of(running.key(), running)), List.of(ended)),
+                PLAN,
+                Duration.ofNanos(1_500_000),
+                new ClusterDocument.Members("c1", Optional.empty(), List.of("c1", "c2")));
+    }
+
+    private static Table music() throws IOException {
+        return ClusterCodec.fromWire(
+                TextFormat.parse(
+                        """
+                        name: "Music" id: "t1" keyspace: 0x50000000 state: ACTIVE created_at_ms: 1
+                        key_schema { partition_key { name: "Artist" type: S } }
+                        expiry_status: EXPIRY_ENABLED settings { time_to_live_attribute: "Until" }
+                        indexes { name: "by-title" scope: GLOBAL number: 1 keyspace: 0x60000000
+                          state: INDEX_CREATING partition_key { name: "Title" type: S }
+                          projection { all {} } }
+                        streams { number: 1 created_at_ms: 2 view: STREAM_KEYS_ONLY
+                          state: STREAM_ENABLED retention_hours: 24 }
+                        """,
+                        io.kvasir.proto.v1.Table.class));
+    }
+
+    /// Only the table's partition has a leader, so the size of the index is unknown.
+    private static ClusterSnapshot snapshot(Table table) {
+        ClusterState state =
+                ClusterState.EMPTY.apply(
+                        new EntryStamp(1, 1),
+                        List.of(
+                                new StateRecord.NodePut(ALIVE),
+                                new StateRecord.NodePut(SILENT),
+                                new StateRecord.TablePut(new TableEntry(table, "")),
+                                partition(1, LEFT),
+                                partition(2, RIGHT)));
+        ReplicaReport leader =
+                new ReplicaReport(
+                        new PartitionId(1),
+                        Epoch.FIRST,
+                        ReplicaStatus.Role.LEADER,
+                        1,
+                        1,
+                        1,
+                        4096,
+                        MEMBERS,
+                        MEMBERS,
+                        List.of(),
+                        LEFT,
+                        new ReplicaLoad(2.5, 7, "", 0, 0, true),
+                        Optional.empty(),
+                        List.of(
+                                new RulesReport(
+                                        MUSIC, 1, true, Map.of(INDEX, 250L), Map.of(), Map.of())),
+                        Optional.of(Map.of(MUSIC.value(), new TableSize(10, 100))));
+        NodeCapacity capacity =
+                new NodeCapacity(90, 80, OptionalInt.empty(), OptionalDouble.of(0.25));
+        Duration uptime = Duration.ofMinutes(1);
+        return new ClusterSnapshot(
+                state,
+                Observed.since(0)
+                        .with(NodeReport.of(ALIVE, uptime.toNanos(), List.of(leader), capacity)),
+                uptime.plusMillis(20).toNanos(),
+                Duration.ofSeconds(5),
+                NOW);
+    }
+
+    private static StateRecord partition(long id, KeyRange range) {
+        return new StateRecord.PartitionPut(
+                new PartitionEntry(
+                        new PartitionId(id),
+                        Epoch.FIRST,
+                        range,
+                        MEMBERS,
+                        Formation.FOUNDERS,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Instant.EPOCH));
+    }
+
+    private static Node node(String id) {
+        return new Node(
+                new NodeId(id), new StorageId("00000000000" + id), id + ":1", id + ":2", "z");
+    }
+}
