@@ -1,9 +1,9 @@
 package io.kvasir.chaos.report;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.workload.Recorder;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import io.kvasir.testkit.history.FinalItem;
 import io.kvasir.testkit.history.History;
 import io.kvasir.testkit.history.ListTransaction;
@@ -11,7 +11,6 @@ import io.kvasir.testkit.history.MapObservation;
 import io.kvasir.testkit.history.Operation;
 import io.kvasir.testkit.history.ReplicaChecksum;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.Writer;
 import java.util.List;
 
@@ -26,12 +25,6 @@ final class HistoryJson {
     private HistoryJson(Writer out, long startNanos) {
         this.out = out;
         this.startNanos = startNanos;
-    }
-
-    /// Writes one field after another into a line.
-    @FunctionalInterface
-    private interface Fields {
-        void write(JsonGenerator json) throws IOException;
     }
 
     static void write(Writer out, long startNanos, History history, Recorder recorder)
@@ -82,73 +75,59 @@ final class HistoryJson {
             throws IOException {
         HistoryJson lines = new HistoryJson(out, startNanos);
         for (FaultRecord fault : faults) {
-            lines.line(json -> {
-                json.writeStringField("fault", fault.kind().word());
-                json.writeStringField("target", fault.target());
-                lines.times(json, fault.injectedNanos(), fault.healedNanos());
-                json.writeStringField("detail", fault.detail());
-                if (fault.failure().isPresent()) {
-                    json.writeStringField("failure", fault.failure().get());
-                }
-            });
+            lines.line(
+                    Json.object()
+                            .put("fault", fault.kind().word())
+                            .put("target", fault.target())
+                            .putAll(lines.times(fault.injectedNanos(), fault.healedNanos()))
+                            .put("detail", fault.detail())
+                            .putIfPresent("failure", fault.failure()));
         }
     }
 
     private void operation(Operation operation) throws IOException {
-        line(json -> {
-            json.writeStringField("event", "operation");
-            json.writeNumberField("id", operation.id());
-            json.writeNumberField("client", operation.client());
-            json.writeStringField("key", operation.key());
-            json.writeStringField("action", operation.action().toString());
-            times(json, operation.invokedNanos(), operation.completedNanos());
-            json.writeStringField("result", operation.result().toString());
-        });
+        line(
+                Json.object()
+                        .put("event", "operation")
+                        .put("id", operation.id())
+                        .put("client", operation.client())
+                        .put("key", operation.key())
+                        .put("action", operation.action().toString())
+                        .putAll(times(operation.invokedNanos(), operation.completedNanos()))
+                        .put("result", operation.result().toString()));
     }
 
     private void transaction(ListTransaction transaction) throws IOException {
-        line(json -> {
-            json.writeStringField("event", "transaction");
-            json.writeNumberField("id", transaction.id());
-            json.writeNumberField("client", transaction.client());
-            times(json, transaction.invokedNanos(), transaction.completedNanos());
-            json.writeStringField("ending", transaction.ending().name());
-            json.writeArrayFieldStart("steps");
-            for (ListTransaction.Step step : transaction.steps()) {
-                json.writeString(step.toString());
-            }
-            json.writeEndArray();
-        });
+        line(
+                Json.object()
+                        .put("event", "transaction")
+                        .put("id", transaction.id())
+                        .put("client", transaction.client())
+                        .putAll(times(transaction.invokedNanos(), transaction.completedNanos()))
+                        .put("ending", transaction.ending())
+                        .put("steps", Json.array(transaction.steps(), Object::toString)));
     }
 
     private void line(String event, long invoked, long completed, List<?> values)
             throws IOException {
-        line(json -> {
-            json.writeStringField("event", event);
-            times(json, invoked, completed);
-            json.writeArrayFieldStart("values");
-            for (Object value : values) {
-                json.writeString(String.valueOf(value));
-            }
-            json.writeEndArray();
-        });
+        line(
+                Json.object()
+                        .put("event", event)
+                        .putAll(times(invoked, completed))
+                        .put("values", Json.array(values, Object::toString)));
     }
 
-    private void times(JsonGenerator json, long invoked, long completed) throws IOException {
-        json.writeNumberField("from", (invoked - startNanos) / NANOS_PER_MICRO);
-        if (completed != Operation.OPEN) {
-            json.writeNumberField("to", (completed - startNanos) / NANOS_PER_MICRO);
-        }
+    private JsonObject times(long invoked, long completed) {
+        return Json.object()
+                .put("from", (invoked - startNanos) / NANOS_PER_MICRO)
+                .putIf(
+                        completed != Operation.OPEN,
+                        "to",
+                        (completed - startNanos) / NANOS_PER_MICRO);
     }
 
-    private void line(Fields fields) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.writeStartObject();
-            fields.write(json);
-            json.writeEndObject();
-        }
-        out.write(text.toString());
+    private void line(Json event) throws IOException {
+        out.write(event.text());
         out.write('\n');
     }
 }

@@ -1,13 +1,11 @@
 package io.kvasir.chaos.report;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.chaos.judge.Availability;
 import io.kvasir.chaos.judge.Judgement;
 import io.kvasir.chaos.workload.Recorder.Ending;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import io.kvasir.testkit.checker.Verdict;
-import java.io.IOException;
-import java.io.StringWriter;
 import java.util.List;
 import java.util.Locale;
 
@@ -17,82 +15,64 @@ final class VerdictJson {
 
     private VerdictJson() {}
 
-    static String of(RunSummary run) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json =
-                new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
-            json.writeStartObject();
-            json.writeBooleanField("passed", run.judgement().passes());
-            json.writeStringField("version", run.version());
-            json.writeStringField("seed", run.seed().toString());
-            json.writeStringField("replay", run.replay());
-            json.writeStringField("backend", run.backend());
-            json.writeArrayFieldStart("features");
-            for (String feature : run.features()) {
-                json.writeString(feature);
-            }
-            json.writeEndArray();
-            json.writeStringField("startedAt", run.startedAt().toString());
-            json.writeNumberField("workloadMs", (run.endNanos() - run.startNanos()) / NANOS_PER_MS);
-            json.writeNumberField("mapLooks", run.mapLooks());
-            writeVerdicts(json, run.judgement());
-            writeCounts(json, Counts.of(run.events()));
-            writeFaults(json, run);
-            json.writeEndObject();
-        }
-        return text.toString();
+    static String of(RunSummary run) {
+        return Json.object()
+                .put("passed", run.judgement().passes())
+                .put("version", run.version())
+                .put("seed", run.seed().toString())
+                .put("replay", run.replay())
+                .put("backend", run.backend())
+                .put("features", run.features())
+                .put("startedAt", run.startedAt().toString())
+                .put("workloadMs", (run.endNanos() - run.startNanos()) / NANOS_PER_MS)
+                .put("mapLooks", run.mapLooks())
+                .put("checkers", checkers(run.judgement()))
+                .putAll(counts(Counts.of(run.events())))
+                .putAll(faults(run))
+                .indentedText();
     }
 
-    private static void writeVerdicts(JsonGenerator json, Judgement judgement) throws IOException {
-        json.writeObjectFieldStart("checkers");
-        for (var each : judgement.verdicts().entrySet()) {
-            json.writeObjectFieldStart(each.getKey());
-            json.writeStringField("verdict", Judgement.word(each.getValue()));
-            switch (each.getValue()) {
-                case Verdict.Holds(long checked) -> json.writeNumberField("checked", checked);
-                case Verdict.Undecided(String reason) -> json.writeStringField("reason", reason);
-                case Verdict.Violated(String reason, List<String> part) -> {
-                    json.writeStringField("reason", reason);
-                    json.writeArrayFieldStart("part");
-                    for (String line : part) {
-                        json.writeString(line);
-                    }
-                    json.writeEndArray();
-                }
-            }
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+    private static Json checkers(Judgement judgement) {
+        JsonObject checkers = Json.object();
+        judgement.verdicts().forEach((checker, verdict) -> checkers.put(checker, json(verdict)));
+        return checkers;
     }
 
-    private static void writeCounts(JsonGenerator json, Counts counts) throws IOException {
-        json.writeNumberField("operations", counts.total());
-        json.writeObjectFieldStart("operationsByKind");
+    private static Json json(Verdict verdict) {
+        JsonObject json = Json.object().put("verdict", Judgement.word(verdict));
+        return switch (verdict) {
+            case Verdict.Holds(long checked) -> json.put("checked", checked);
+            case Verdict.Undecided(String reason) -> json.put("reason", reason);
+            case Verdict.Violated(String reason, List<String> part) ->
+                    json.put("reason", reason).put("part", part);
+        };
+    }
+
+    private static JsonObject counts(Counts counts) {
+        JsonObject byKind = Json.object();
         for (var kind : counts.byKind().entrySet()) {
-            json.writeObjectFieldStart(kind.getKey());
+            JsonObject byEnding = Json.object();
             for (Ending ending : Ending.values()) {
-                json.writeNumberField(
+                byEnding.put(
                         ending.name().toLowerCase(Locale.ROOT),
                         kind.getValue().getOrDefault(ending, 0L));
             }
-            json.writeEndObject();
+            byKind.put(kind.getKey(), byEnding);
         }
-        json.writeEndObject();
+        return Json.object().put("operations", counts.total()).put("operationsByKind", byKind);
     }
 
-    private static void writeFaults(JsonGenerator json, RunSummary run) throws IOException {
-        json.writeObjectFieldStart("faults");
+    private static JsonObject faults(RunSummary run) {
+        JsonObject injected = Json.object();
         for (var kind : new Availability(run.events(), run.faults()).byKind().entrySet()) {
-            json.writeObjectFieldStart(kind.getKey().word());
-            json.writeNumberField("times", kind.getValue().times());
-            json.writeNumberField("longestGapMs", kind.getValue().longestGapMs());
-            json.writeEndObject();
+            injected.put(
+                    kind.getKey().word(),
+                    Json.object()
+                            .put("times", kind.getValue().times())
+                            .put("longestGapMs", kind.getValue().longestGapMs()));
         }
-        json.writeEndObject();
-        json.writeObjectFieldStart("faultsNotRun");
-        for (var kind : run.notRun().entrySet()) {
-            json.writeStringField(kind.getKey().word(), kind.getValue());
-        }
-        json.writeEndObject();
+        JsonObject notRun = Json.object();
+        run.notRun().forEach((kind, reason) -> notRun.put(kind.word(), reason));
+        return Json.object().put("faults", injected).put("faultsNotRun", notRun);
     }
 }

@@ -37,7 +37,7 @@ class ReportJsonTest {
                             FaultKind.SPLIT, "p2", 6_000_000, 7_000_000, "", Optional.of("busy")));
 
     @Test
-    void writesTheVerdict() throws IOException {
+    void writesTheVerdict() {
         SequencedMap<String, Verdict> verdicts = new LinkedHashMap<>();
         verdicts.put("bank", new Verdict.Holds(3));
         verdicts.put("lists", new Verdict.Undecided("timeout"));

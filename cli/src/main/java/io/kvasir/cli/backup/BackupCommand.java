@@ -1,6 +1,5 @@
 package io.kvasir.cli.backup;
 
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Confirmation;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
@@ -175,9 +174,7 @@ public final class BackupCommand {
 
     private void printWindows(Output output, List<RecoveryStatus> tables, boolean followsBackups) {
         if (output.isJson()) {
-            tables.forEach(each ->
-                    screen.out()
-                            .println(JsonItems.written(json -> RecoveryOutput.write(json, each))));
+            tables.forEach(each -> screen.out().println(RecoveryOutput.json(each).text()));
         } else if (!tables.isEmpty()) {
             screen.out()
                     .print(

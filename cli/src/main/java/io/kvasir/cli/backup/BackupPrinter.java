@@ -1,7 +1,5 @@
 package io.kvasir.cli.backup;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Progress;
@@ -12,6 +10,8 @@ import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.CopyProgress;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -56,8 +56,7 @@ record BackupPrinter(Screen screen, Output output) {
 
     void backups(List<Backup> backups) {
         if (output.isJson()) {
-            backups.forEach(
-                    each -> screen.out().println(JsonItems.written(json -> write(json, each))));
+            backups.forEach(each -> screen.out().println(json(each).text()));
         } else if (!backups.isEmpty()) {
             TextTable rows =
                     new TextTable(
@@ -90,7 +89,7 @@ record BackupPrinter(Screen screen, Output output) {
 
     void restore(Restore restore) {
         if (output.isJson()) {
-            screen.out().println(JsonItems.written(json -> write(json, restore)));
+            screen.out().println(RecoveryOutput.json(restore).text());
             return;
         }
         RestoreSource source = restore.getSource();
@@ -126,46 +125,25 @@ record BackupPrinter(Screen screen, Output output) {
                         : "");
     }
 
-    private static void write(JsonGenerator json, Backup backup) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("id", backup.getId());
-        json.writeStringField("name", backup.getName());
-        json.writeStringField("table", backup.getTable().getName());
-        json.writeStringField("tableId", backup.getTable().getId());
-        json.writeStringField("time", TimeText.shown(backup.getTimeMs()));
-        json.writeStringField("state", backup.getState().name());
-        json.writeStringField("archive", backup.getArchive());
-        json.writeNumberField("storedBytes", backup.getStoredBytes());
-        write(json, backup.getProgress());
-        writeUnlessEmpty(json, "error", backup.getError());
-        json.writeEndObject();
+    private static Json json(Backup backup) {
+        return Json.object()
+                .put("id", backup.getId())
+                .put("name", backup.getName())
+                .put("table", backup.getTable().getName())
+                .put("tableId", backup.getTable().getId())
+                .put("time", TimeText.shown(backup.getTimeMs()))
+                .put("state", backup.getState())
+                .put("archive", backup.getArchive())
+                .put("storedBytes", backup.getStoredBytes())
+                .putAll(json(backup.getProgress()))
+                .putUnlessEmpty("error", backup.getError());
     }
 
-    static void write(JsonGenerator json, Restore restore) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("table", restore.getTable().getName());
-        json.writeStringField("state", restore.getState().name());
-        json.writeStringField("sourceTable", restore.getSource().getTable());
-        writeUnlessEmpty(json, "backup", restore.getSource().getBackupId());
-        json.writeStringField("time", TimeText.shown(restore.getSource().getTimeMs()));
-        write(json, restore.getProgress());
-        writeUnlessEmpty(json, "error", restore.getError());
-        json.writeEndObject();
-    }
-
-    static void write(JsonGenerator json, CopyProgress progress) throws IOException {
-        json.writeNumberField("items", progress.getItems());
-        json.writeNumberField("bytes", progress.getBytes());
-        json.writeNumberField("fraction", progress.getFraction());
-        if (progress.hasEtaMs()) {
-            json.writeNumberField("timeLeftMs", progress.getEtaMs());
-        }
-    }
-
-    static void writeUnlessEmpty(JsonGenerator json, String field, String value)
-            throws IOException {
-        if (!value.isEmpty()) {
-            json.writeStringField(field, value);
-        }
+    static JsonObject json(CopyProgress progress) {
+        return Json.object()
+                .put("items", progress.getItems())
+                .put("bytes", progress.getBytes())
+                .put("fraction", progress.getFraction())
+                .putIf(progress.hasEtaMs(), "timeLeftMs", progress.getEtaMs());
     }
 }

@@ -1,6 +1,5 @@
 package io.kvasir.cli.backup;
 
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
@@ -87,7 +86,7 @@ public final class RecoveryCommand implements Callable<Integer> {
                             ? client.backups().describeRecovery(table)
                             : client.backups().updateRecovery(request);
             if (output.isJson()) {
-                screen.out().println(JsonItems.written(json -> RecoveryOutput.write(json, status)));
+                screen.out().println(RecoveryOutput.json(status).text());
             } else {
                 TextTable rows = new TextTable(List.of("table", table));
                 RecoveryOutput.addRows(rows, status);

@@ -1,12 +1,11 @@
 package io.kvasir.cli.backup;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreSource;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
 import java.util.List;
 
 /// A table's point-in-time recovery and its running restore, as text rows and as JSON.
@@ -97,32 +96,33 @@ public final class RecoveryOutput {
         return TimeText.shown(fromMs) + " to " + TimeText.shown(toMs);
     }
 
-    public static void write(JsonGenerator json, Restore restore) throws IOException {
-        BackupPrinter.write(json, restore);
+    public static Json json(Restore restore) {
+        return Json.object()
+                .put("table", restore.getTable().getName())
+                .put("state", restore.getState())
+                .put("sourceTable", restore.getSource().getTable())
+                .putUnlessEmpty("backup", restore.getSource().getBackupId())
+                .put("time", TimeText.shown(restore.getSource().getTimeMs()))
+                .putAll(BackupPrinter.json(restore.getProgress()))
+                .putUnlessEmpty("error", restore.getError());
     }
 
-    public static void write(JsonGenerator json, RecoveryStatus status) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("table", status.getTable());
-        json.writeStringField("tableId", status.getTableId());
-        json.writeBooleanField("enabled", status.getEnabled());
-        json.writeBooleanField("deleted", status.getDeleted());
-        json.writeNumberField("days", status.getDays());
-        BackupPrinter.writeUnlessEmpty(json, "archive", status.getArchive());
-        json.writeArrayFieldStart("windows");
-        for (RecoveryWindow window : status.getWindowsList()) {
-            json.writeStartObject();
-            json.writeStringField("from", TimeText.shown(window.getFromMs()));
-            json.writeStringField("to", TimeText.shown(window.getToMs()));
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        if (status.hasScan()) {
-            json.writeObjectFieldStart("scan");
-            BackupPrinter.write(json, status.getScan());
-            json.writeEndObject();
-        }
-        BackupPrinter.writeUnlessEmpty(json, "error", status.getError());
-        json.writeEndObject();
+    public static Json json(RecoveryStatus status) {
+        return Json.object()
+                .put("table", status.getTable())
+                .put("tableId", status.getTableId())
+                .put("enabled", status.getEnabled())
+                .put("deleted", status.getDeleted())
+                .put("days", status.getDays())
+                .putUnlessEmpty("archive", status.getArchive())
+                .put("windows", Json.array(status.getWindowsList(), RecoveryOutput::json))
+                .putIf(status.hasScan(), "scan", BackupPrinter.json(status.getScan()))
+                .putUnlessEmpty("error", status.getError());
+    }
+
+    private static Json json(RecoveryWindow window) {
+        return Json.object()
+                .put("from", TimeText.shown(window.getFromMs()))
+                .put("to", TimeText.shown(window.getToMs()));
     }
 }

@@ -1,6 +1,5 @@
 package io.kvasir.cli.backup;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.item.TextInput;
@@ -21,6 +20,7 @@ import io.kvasir.proto.v1.ItemDifference.Outcome;
 import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreItemsResponse;
 import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.runtime.json.Json;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -189,7 +189,7 @@ public final class RestoreItemsCommand implements Callable<Integer> {
             for (ItemDifference difference : response.getDifferencesList()) {
                 outcomes.merge(difference.getOutcome(), 1, Integer::sum);
                 if (output.isJson()) {
-                    screen.out().println(JsonItems.written(json -> write(json, difference)));
+                    screen.out().println(json(difference).text());
                 } else {
                     print(difference);
                 }
@@ -260,21 +260,12 @@ public final class RestoreItemsCommand implements Callable<Integer> {
                 : JsonItems.written(json -> JsonItems.writeValue(json, value, JsonFormat.PLAIN));
     }
 
-    private void write(JsonGenerator json, ItemDifference difference) throws IOException {
-        json.writeStartObject();
-        json.writeFieldName("key");
-        JsonItems.writeItem(json, ItemCodec.fromWire(difference.getKey()), output.format());
-        if (difference.hasArchived()) {
-            json.writeFieldName("archived");
-            JsonItems.writeItem(
-                    json, ItemCodec.fromWire(difference.getArchived()), output.format());
-        }
-        if (difference.hasLive()) {
-            json.writeFieldName("live");
-            JsonItems.writeItem(json, ItemCodec.fromWire(difference.getLive()), output.format());
-        }
-        json.writeStringField("outcome", difference.getOutcome().name());
-        BackupPrinter.writeUnlessEmpty(json, "error", difference.getError());
-        json.writeEndObject();
+    private Json json(ItemDifference difference) {
+        return Json.object()
+                .put("key", output.json(difference.getKey()))
+                .putIf(difference.hasArchived(), "archived", output.json(difference.getArchived()))
+                .putIf(difference.hasLive(), "live", output.json(difference.getLive()))
+                .put("outcome", difference.getOutcome())
+                .putUnlessEmpty("error", difference.getError());
     }
 }

@@ -4,7 +4,6 @@ import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveVerifier;
 import io.kvasir.archive.format.ArchiveVerifier.Report;
 import io.kvasir.archive.format.BackupStore;
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.cli.option.ArchiveLocation;
@@ -13,6 +12,7 @@ import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.ProgressDisplay;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,27 +113,16 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
         boolean isEmpty = report.backups() == 0 && report.tables() == 0;
         boolean isIntact = report.problems().isEmpty() && !isEmpty;
         if (output.isJson()) {
-            screen.out()
-                    .println(
-                            JsonItems.written(json -> {
-                                json.writeStartObject();
-                                json.writeBooleanField("intact", isIntact);
-                                json.writeNumberField("backups", report.backups());
-                                json.writeNumberField("tables", report.tables());
-                                json.writeNumberField("objects", report.objects());
-                                json.writeNumberField("bytes", report.bytes());
-                                json.writeFieldName("problems");
-                                json.writeArray(
-                                        report.problems().toArray(String[]::new),
-                                        0,
-                                        report.problems().size());
-                                json.writeFieldName("gaps");
-                                json.writeArray(
-                                        report.gaps().toArray(String[]::new),
-                                        0,
-                                        report.gaps().size());
-                                json.writeEndObject();
-                            }));
+            Json json =
+                    Json.object()
+                            .put("intact", isIntact)
+                            .put("backups", report.backups())
+                            .put("tables", report.tables())
+                            .put("objects", report.objects())
+                            .put("bytes", report.bytes())
+                            .put("problems", report.problems())
+                            .put("gaps", report.gaps());
+            screen.out().println(json.text());
         } else {
             Screen safe = screen.escapingControls();
             report.gaps().forEach(safe::warn);

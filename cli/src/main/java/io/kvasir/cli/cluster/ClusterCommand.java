@@ -1,7 +1,5 @@
 package io.kvasir.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.WatchOption;
@@ -16,7 +14,8 @@ import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.NodeStatus;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.proto.v1.TlsStatus;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -79,10 +78,7 @@ public final class ClusterCommand {
         List<Operation> running =
                 client.admin().operations().stream().filter(each -> !each.getEnded()).toList();
         if (output.isJson()) {
-            screen.out()
-                    .println(
-                            JsonItems.written(
-                                    json -> write(json, cluster, running.size(), health)));
+            screen.out().println(json(cluster, running.size(), health).text());
         } else {
             print(cluster, running, output);
         }
@@ -191,79 +187,56 @@ public final class ClusterCommand {
                 + (scarce ? ", memory for " + node.getReplicasRoom() + " more replicas" : "");
     }
 
-    private static void write(
-            JsonGenerator json,
-            DescribeClusterResponse cluster,
-            int running,
-            Optional<HealthReport> health)
-            throws IOException {
-        json.writeStartObject();
-        json.writeArrayFieldStart("nodes");
-        for (NodeStatus each : cluster.getNodesList()) {
-            writeNode(json, each);
-        }
-        json.writeEndArray();
-        json.writeArrayFieldStart("controlPlanes");
-        for (ControlPlaneMember member : cluster.getControlPlanesList()) {
-            json.writeStartObject();
-            json.writeStringField("id", member.getId());
-            json.writeStringField("address", member.getAddress());
-            json.writeBooleanField("leader", member.getLeader());
-            writeTls(json, member.getTls());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeNumberField("partitions", cluster.getPartitionsCount());
-        json.writeNumberField("tables", cluster.getTablesCount());
-        json.writeNumberField("mapVersion", cluster.getMapVersion());
-        json.writeNumberField("operationsUnderWay", running);
-        json.writeStringField("clusterId", cluster.getClusterId());
-        json.writeNumberField("level", Math.max(1, cluster.getLevel()));
-        json.writeArrayFieldStart("levelWaitsFor");
-        for (String reason : cluster.getLevelWaitsForList()) {
-            json.writeString(reason);
-        }
-        json.writeEndArray();
-        if (health.isPresent()) {
-            json.writeFieldName("health");
-            json.writeRawValue(MessageJson.of(health.get().toBuilder().clearServers().build()));
-        }
-        json.writeEndObject();
+    private static Json json(
+            DescribeClusterResponse cluster, int running, Optional<HealthReport> health) {
+        return Json.object()
+                .put("nodes", Json.array(cluster.getNodesList(), ClusterCommand::json))
+                .put(
+                        "controlPlanes",
+                        Json.array(cluster.getControlPlanesList(), ClusterCommand::json))
+                .put("partitions", cluster.getPartitionsCount())
+                .put("tables", cluster.getTablesCount())
+                .put("mapVersion", cluster.getMapVersion())
+                .put("operationsUnderWay", running)
+                .put("clusterId", cluster.getClusterId())
+                .put("level", Math.max(1, cluster.getLevel()))
+                .put("levelWaitsFor", cluster.getLevelWaitsForList())
+                .putIfPresent("health", health.map(ClusterCommand::json));
     }
 
-    private static void writeNode(JsonGenerator json, NodeStatus each) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("id", each.getNode().getId());
-        json.writeStringField("zone", each.getNode().getZone());
-        json.writeBooleanField("alive", each.getAlive());
-        json.writeBooleanField("draining", each.getDraining());
-        if (each.hasReplicas()) {
-            json.writeNumberField("replicas", each.getReplicas());
-        } else {
-            json.writeNullField("replicas");
-        }
-        json.writeNumberField("leaders", each.getLeaders());
-        json.writeNumberField("storedBytes", each.getStoredBytes());
-        json.writeNumberField("diskBytes", each.getDiskBytes());
-        json.writeNumberField("diskFreeBytes", each.getDiskFreeBytes());
-        json.writeNumberField("readUnits", each.getReadUnits());
-        json.writeNumberField("writeUnits", each.getWriteUnits());
-        if (each.hasReplicasRoom()) {
-            json.writeNumberField("replicasRoom", each.getReplicasRoom());
-        }
-        if (each.hasCpuLoad()) {
-            json.writeNumberField("cpuLoad", each.getCpuLoad());
-        }
-        writeTls(json, each.getTls());
-        json.writeEndObject();
+    private static Json json(HealthReport health) {
+        return Json.raw(MessageJson.of(health.toBuilder().clearServers().build()));
     }
 
-    private static void writeTls(JsonGenerator json, TlsStatus tls) throws IOException {
-        if (!tls.getMode().isEmpty()) {
-            json.writeStringField("tls", tls.getMode());
-        }
-        if (tls.hasPlainConnections()) {
-            json.writeNumberField("plainConnections", tls.getPlainConnections());
-        }
+    private static Json json(ControlPlaneMember member) {
+        return Json.object()
+                .put("id", member.getId())
+                .put("address", member.getAddress())
+                .put("leader", member.getLeader())
+                .putAll(json(member.getTls()));
+    }
+
+    private static Json json(NodeStatus node) {
+        return Json.object()
+                .put("id", node.getNode().getId())
+                .put("zone", node.getNode().getZone())
+                .put("alive", node.getAlive())
+                .put("draining", node.getDraining())
+                .put("replicas", node.hasReplicas() ? node.getReplicas() : Json.NULL)
+                .put("leaders", node.getLeaders())
+                .put("storedBytes", node.getStoredBytes())
+                .put("diskBytes", node.getDiskBytes())
+                .put("diskFreeBytes", node.getDiskFreeBytes())
+                .put("readUnits", node.getReadUnits())
+                .put("writeUnits", node.getWriteUnits())
+                .putIf(node.hasReplicasRoom(), "replicasRoom", node.getReplicasRoom())
+                .putIf(node.hasCpuLoad(), "cpuLoad", node.getCpuLoad())
+                .putAll(json(node.getTls()));
+    }
+
+    private static JsonObject json(TlsStatus tls) {
+        return Json.object()
+                .putUnlessEmpty("tls", tls.getMode())
+                .putIf(tls.hasPlainConnections(), "plainConnections", tls.getPlainConnections());
     }
 }

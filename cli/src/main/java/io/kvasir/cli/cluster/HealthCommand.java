@@ -9,7 +9,6 @@ import io.kvasir.client.KvasirException;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.HealthReport;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -49,7 +48,7 @@ public final class HealthCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws InterruptedException {
         if (waitSeconds < 0) {
             throw new InvalidArgumentException(
                     "--wait is " + waitSeconds + "; it must be at least 0");

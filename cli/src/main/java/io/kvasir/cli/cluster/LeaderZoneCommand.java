@@ -7,7 +7,6 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.Zones;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -40,7 +39,7 @@ public final class LeaderZoneCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         if (none && !zone.isEmpty()) {
             throw new InvalidArgumentException("pass either a zone or --none");
         }

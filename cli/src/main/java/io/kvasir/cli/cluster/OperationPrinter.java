@@ -1,13 +1,11 @@
 package io.kvasir.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.proto.v1.Operation;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
 import java.util.List;
 import java.util.Locale;
 
@@ -17,7 +15,7 @@ final class OperationPrinter {
 
     static void print(Screen screen, Output output, Operation taken) {
         if (output.isJson()) {
-            screen.out().println(JsonItems.written(json -> write(json, taken)));
+            screen.out().println(json(taken).text());
         } else {
             screen.out()
                     .println(
@@ -34,15 +32,7 @@ final class OperationPrinter {
 
     static void print(Screen screen, Output output, List<Operation> operations) {
         if (output.isJson()) {
-            screen.out()
-                    .println(
-                            JsonItems.written(json -> {
-                                json.writeStartArray();
-                                for (Operation operation : operations) {
-                                    write(json, operation);
-                                }
-                                json.writeEndArray();
-                            }));
+            screen.out().println(Json.array(operations, OperationPrinter::json).text());
             return;
         }
         long now = System.currentTimeMillis();
@@ -71,22 +61,17 @@ final class OperationPrinter {
         return operation.getKind().name().toLowerCase(Locale.ROOT);
     }
 
-    private static void write(JsonGenerator json, Operation operation) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("kind", kind(operation));
-        json.writeStringField("subject", operation.getSubject());
-        json.writeStringField("goal", operation.getGoal());
-        json.writeStringField("step", operation.getStep());
-        json.writeBooleanField("ended", operation.getEnded());
-        json.writeNumberField("begunAtMs", operation.getBegunAtMs());
-        if (operation.getEnded()) {
-            json.writeNumberField("endedAtMs", operation.getEndedAtMs());
-        }
-        json.writeNumberField("bytesDone", operation.getBytesDone());
-        json.writeNumberField("bytesTotal", operation.getBytesTotal());
-        if (operation.getEtaMs() >= 0) {
-            json.writeNumberField("etaMs", operation.getEtaMs());
-        }
-        json.writeEndObject();
+    private static Json json(Operation operation) {
+        return Json.object()
+                .put("kind", kind(operation))
+                .put("subject", operation.getSubject())
+                .put("goal", operation.getGoal())
+                .put("step", operation.getStep())
+                .put("ended", operation.getEnded())
+                .put("begunAtMs", operation.getBegunAtMs())
+                .putIf(operation.getEnded(), "endedAtMs", operation.getEndedAtMs())
+                .put("bytesDone", operation.getBytesDone())
+                .put("bytesTotal", operation.getBytesTotal())
+                .putIf(operation.getEtaMs() >= 0, "etaMs", operation.getEtaMs());
     }
 }

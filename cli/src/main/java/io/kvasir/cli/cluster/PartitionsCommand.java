@@ -1,7 +1,5 @@
 package io.kvasir.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Figures;
@@ -13,7 +11,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.PartitionStatus;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -73,15 +71,7 @@ public final class PartitionsCommand implements Callable<Integer> {
                                 .sorted(Comparator.comparing(PartitionsCommand::start))
                                 .toList();
         if (output.isJson()) {
-            screen.out()
-                    .println(
-                            JsonItems.written(json -> {
-                                json.writeStartArray();
-                                for (PartitionStatus partition : shown) {
-                                    write(json, partition);
-                                }
-                                json.writeEndArray();
-                            }));
+            screen.out().println(Json.array(shown, PartitionsCommand::json).text());
         } else {
             print(shown);
         }
@@ -94,7 +84,7 @@ public final class PartitionsCommand implements Callable<Integer> {
                         .orElseThrow(
                                 () -> new InvalidArgumentException("partition not found: " + id));
         if (output.isJson()) {
-            screen.out().println(JsonItems.written(json -> write(json, status)));
+            screen.out().println(json(status).text());
             return 0;
         }
         print(List.of(status.toBuilder().clearWhyNot().build()));
@@ -139,28 +129,19 @@ public final class PartitionsCommand implements Callable<Integer> {
         screen.out().print(table.rendered(screen.columns()));
     }
 
-    private static void write(JsonGenerator json, PartitionStatus status) throws IOException {
+    private static Json json(PartitionStatus status) {
         var partition = status.getPartition();
-        json.writeStartObject();
-        json.writeStringField("id", "p" + partition.getId());
-        json.writeNumberField("epoch", partition.getEpoch());
-        json.writeStringField("start", start(status).toString());
-        json.writeStringField("end", ItemCodec.fromWire(partition.getRange().getEnd()).toString());
-        json.writeNumberField("storedBytes", status.getStoredBytes());
-        json.writeNumberField("readUnits", status.getReadUnits());
-        json.writeNumberField("writeUnits", status.getWriteUnits());
-        json.writeStringField("leader", partition.getLeader());
-        json.writeArrayFieldStart("replicas");
-        for (String replica : partition.getReplicasList()) {
-            json.writeString(replica);
-        }
-        json.writeEndArray();
-        json.writeArrayFieldStart("whyNot");
-        for (String reason : status.getWhyNotList()) {
-            json.writeString(reason);
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+        return Json.object()
+                .put("id", "p" + partition.getId())
+                .put("epoch", partition.getEpoch())
+                .put("start", start(status).toString())
+                .put("end", ItemCodec.fromWire(partition.getRange().getEnd()).toString())
+                .put("storedBytes", status.getStoredBytes())
+                .put("readUnits", status.getReadUnits())
+                .put("writeUnits", status.getWriteUnits())
+                .put("leader", partition.getLeader())
+                .put("replicas", partition.getReplicasList())
+                .put("whyNot", status.getWhyNotList());
     }
 
     private static double load(PartitionStatus status) {

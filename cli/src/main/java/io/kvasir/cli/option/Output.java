@@ -1,6 +1,5 @@
 package io.kvasir.cli.option;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
@@ -9,7 +8,8 @@ import io.kvasir.client.PageResult;
 import io.kvasir.client.ReplyInfo;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
-import java.io.IOException;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.runtime.json.Json;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +38,15 @@ public final class Output {
         return dynamodbJson ? JsonFormat.DYNAMODB : JsonFormat.PLAIN;
     }
 
+    /// The item in the selected JSON format.
+    public Json json(Item item) {
+        return out -> JsonItems.writeItem(out, item, format());
+    }
+
+    public Json json(io.kvasir.proto.v1.Item item) {
+        return json(ItemCodec.fromWire(item));
+    }
+
     public void item(Screen screen, Item item) {
         if (isJson()) {
             screen.out().println(JsonItems.write(item, format()));
@@ -53,7 +62,7 @@ public final class Output {
     /// @param first the attributes to show first, normally the key
     public void page(Screen screen, PageResult page, List<String> first) {
         if (isJson()) {
-            screen.out().println(JsonItems.written(json -> writePage(json, page)));
+            screen.out().println(json(page).text());
             return;
         }
         if (!page.items().isEmpty()) {
@@ -73,20 +82,13 @@ public final class Output {
         screen.err().println(summary(page));
     }
 
-    private void writePage(JsonGenerator json, PageResult page) throws IOException {
-        json.writeStartObject();
-        json.writeArrayFieldStart("items");
-        for (Item item : page.items()) {
-            JsonItems.writeItem(json, item, format());
-        }
-        json.writeEndArray();
-        json.writeNumberField("count", page.count());
-        json.writeNumberField("scannedCount", page.scannedCount());
-        json.writeNumberField("stalenessMs", page.info().staleness().toMillis());
-        if (page.next().isPresent()) {
-            json.writeStringField("cursor", page.next().get().text());
-        }
-        json.writeEndObject();
+    private Json json(PageResult page) {
+        return Json.object()
+                .put("items", Json.array(page.items(), this::json))
+                .put("count", page.count())
+                .put("scannedCount", page.scannedCount())
+                .put("stalenessMs", page.info().staleness().toMillis())
+                .putIfPresent("cursor", page.next().map(cursor -> cursor.text()));
     }
 
     private static TextTable asTable(List<Item> items, List<String> names) {

@@ -1,13 +1,11 @@
 package io.kvasir.cli.stream;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ItemChange;
-import io.kvasir.model.item.Item;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -28,39 +26,20 @@ final class ChangePrinter {
             ItemChange change = changes.get(i);
             Optional<String> behind =
                     i == changes.size() - 1 ? Optional.of(position) : Optional.empty();
-            screen.out()
-                    .println(
-                            output.isJson()
-                                    ? JsonItems.written(json -> write(json, change, behind))
-                                    : line(change));
+            screen.out().println(output.isJson() ? json(change, behind).text() : line(change));
         }
     }
 
-    private void write(JsonGenerator json, ItemChange change, Optional<String> position)
-            throws IOException {
-        json.writeStartObject();
-        json.writeStringField("kind", change.kind().name());
-        write(json, "key", change.key());
-        if (change.oldItem().isPresent()) {
-            write(json, "old", change.oldItem().get());
-        }
-        if (change.newItem().isPresent()) {
-            write(json, "new", change.newItem().get());
-        }
-        if (change.expired()) {
-            json.writeBooleanField("expired", true);
-        }
-        json.writeStringField("time", change.time().toString());
-        json.writeNumberField("version", change.version());
-        if (position.isPresent()) {
-            json.writeStringField("position", position.get());
-        }
-        json.writeEndObject();
-    }
-
-    private void write(JsonGenerator json, String name, Item item) throws IOException {
-        json.writeFieldName(name);
-        JsonItems.writeItem(json, item, output.format());
+    private Json json(ItemChange change, Optional<String> position) {
+        return Json.object()
+                .put("kind", change.kind())
+                .put("key", output.json(change.key()))
+                .putIfPresent("old", change.oldItem().map(output::json))
+                .putIfPresent("new", change.newItem().map(output::json))
+                .putIf(change.expired(), "expired", true)
+                .put("time", change.time().toString())
+                .put("version", change.version())
+                .putIfPresent("position", position);
     }
 
     private static String line(ItemChange change) {

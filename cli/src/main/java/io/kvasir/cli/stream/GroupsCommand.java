@@ -1,13 +1,11 @@
 package io.kvasir.cli.stream;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.GroupDescription;
 import io.kvasir.client.KvasirClient;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -47,8 +45,7 @@ public final class GroupsCommand implements Callable<Integer> {
             groups = client.listGroups(table);
         }
         if (json) {
-            groups.forEach(
-                    group -> screen.out().println(JsonItems.written(out -> write(out, group))));
+            groups.forEach(group -> screen.out().println(json(group).text()));
         } else if (groups.isEmpty()) {
             screen.err()
                     .println(
@@ -75,13 +72,12 @@ public final class GroupsCommand implements Callable<Integer> {
                         + (group.hasGap() ? ", may have missed changes" : ""));
     }
 
-    private static void write(JsonGenerator out, GroupDescription group) throws IOException {
-        out.writeStartObject();
-        out.writeStringField("group", group.name());
-        out.writeNumberField("lagMs", group.lag().toMillis());
-        out.writeNumberField("shardsBehind", group.shardsBehind());
-        out.writeNumberField("batchesLeased", group.batchesLeased());
-        out.writeBooleanField("gap", group.hasGap());
-        out.writeEndObject();
+    private static Json json(GroupDescription group) {
+        return Json.object()
+                .put("group", group.name())
+                .put("lagMs", group.lag().toMillis())
+                .put("shardsBehind", group.shardsBehind())
+                .put("batchesLeased", group.batchesLeased())
+                .put("gap", group.hasGap());
     }
 }

@@ -1,6 +1,5 @@
 package io.kvasir.cli.table;
 
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
@@ -12,6 +11,8 @@ import io.kvasir.model.table.AutoScaling;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.ThroughputChange;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
@@ -157,19 +158,12 @@ public final class AutoscaleCommand implements Callable<Integer> {
     }
 
     private static String json(List<Row> rows) {
-        return JsonItems.written(json -> {
-            json.writeStartObject();
-            for (Row row : rows) {
-                json.writeObjectFieldStart(row.kind);
-                json.writeNumberField("units", row.units);
-                if (row.scaling.isEnabled()) {
-                    json.writeNumberField("unitsMin", row.scaling.unitsMin());
-                    json.writeNumberField("unitsMax", row.scaling.unitsMax());
-                    json.writeNumberField("targetPercent", row.scaling.targetPercent());
-                }
-                json.writeEndObject();
-            }
-            json.writeEndObject();
-        });
+        JsonObject json = Json.object();
+        for (Row row : rows) {
+            json.put(
+                    row.kind,
+                    Json.object().put("units", row.units).putAll(TableJson.of(row.scaling)));
+        }
+        return json.text();
     }
 }

@@ -90,7 +90,7 @@ public final class HotKeysCommand implements Callable<Integer> {
         String command =
                 "kvasir table hot-keys " + table + (index == null ? "" : " --index " + index);
         if (output.isJson()) {
-            screen.out().println(HotKeysOutput.json(keys, output.format()));
+            screen.out().println(HotKeysOutput.json(keys, output));
         } else if (!ThroughputCodec.fromWire(keys.getMode()).isEnabled()) {
             screen.out().println("hot keys are not reported; to start: " + command + " --enable");
         } else if (enable) {

@@ -1,18 +1,19 @@
 package io.kvasir.cli.table;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.ThroughputCodec;
 import io.kvasir.proto.v1.HotKey;
 import io.kvasir.proto.v1.HotKeyRanking;
 import io.kvasir.proto.v1.ListHotKeysResponse;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -66,44 +67,26 @@ final class HotKeysOutput {
                 escaped(JsonItems.write(ItemCodec.fromWire(key.getKey()), JsonFormat.PLAIN)));
     }
 
-    static String json(ListHotKeysResponse keys, JsonFormat format) {
+    static String json(ListHotKeysResponse keys, Output output) {
         return escaped(
-                JsonItems.written(json -> {
-                    json.writeStartObject();
-                    json.writeStringField("mode", ThroughputCodec.fromWire(keys.getMode()).name());
-                    json.writeNumberField("windowMs", keys.getWindowMs());
-                    if (keys.hasAccessed()) {
-                        write(json, "accessed", keys.getAccessed(), format);
-                    }
-                    if (keys.hasThrottled()) {
-                        write(json, "throttled", keys.getThrottled(), format);
-                    }
-                    json.writeEndObject();
-                }));
+                Json.object()
+                        .put("mode", ThroughputCodec.fromWire(keys.getMode()))
+                        .put("windowMs", keys.getWindowMs())
+                        .putIf(keys.hasAccessed(), "accessed", json(keys.getAccessed(), output))
+                        .putIf(keys.hasThrottled(), "throttled", json(keys.getThrottled(), output))
+                        .text());
     }
 
-    private static void write(
-            JsonGenerator json, String field, HotKeyRanking ranking, JsonFormat format)
-            throws IOException {
-        json.writeObjectFieldStart(field);
-        json.writeNumberField("requests", ranking.getRequests());
-        write(json, "partitionKeys", ranking.getPartitionKeysList(), format);
-        write(json, "items", ranking.getItemsList(), format);
-        json.writeEndObject();
-    }
-
-    private static void write(
-            JsonGenerator json, String field, List<HotKey> keys, JsonFormat format)
-            throws IOException {
-        json.writeArrayFieldStart(field);
-        for (HotKey key : keys) {
-            json.writeStartObject();
-            json.writeFieldName("key");
-            JsonItems.writeItem(json, ItemCodec.fromWire(key.getKey()), format);
-            json.writeNumberField("requests", key.getRequests());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+    private static Json json(HotKeyRanking ranking, Output output) {
+        Function<HotKey, Json> hotKey =
+                key ->
+                        Json.object()
+                                .put("key", output.json(key.getKey()))
+                                .put("requests", key.getRequests());
+        return Json.object()
+                .put("requests", ranking.getRequests())
+                .put("partitionKeys", Json.array(ranking.getPartitionKeysList(), hotKey))
+                .put("items", Json.array(ranking.getItemsList(), hotKey));
     }
 
     /// In JSON on one line, such characters occur only within strings, so the value is unchanged.

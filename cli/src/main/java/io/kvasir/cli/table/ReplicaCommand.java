@@ -1,6 +1,5 @@
 package io.kvasir.cli.table;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.grpc.Deadline;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
@@ -20,6 +19,7 @@ import io.kvasir.proto.v1.CheckReplicasResponse;
 import io.kvasir.proto.v1.ReplicaDifference;
 import io.kvasir.proto.v1.ReplicasResponse;
 import io.kvasir.proto.v1.TableReplica;
+import io.kvasir.runtime.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -213,13 +213,7 @@ public final class ReplicaCommand {
 
     private int print(Output output, ReplicasResponse state) {
         if (output.isJson()) {
-            screen.out()
-                    .println(
-                            JsonItems.written(json -> {
-                                json.writeStartObject();
-                                TableStatus.write(json, state);
-                                json.writeEndObject();
-                            }));
+            screen.out().println(TableJson.of(state).text());
         } else if (state.getReplicasCount() == 0) {
             screen.out().println("no replicas");
         } else {
@@ -260,8 +254,7 @@ public final class ReplicaCommand {
                                                                     + sum.getInFlight()
                                                                     + sum.getDifferent())));
             if (output.isJson()) {
-                screen.out()
-                        .println(JsonItems.written(json -> write(json, result, output.format())));
+                screen.out().println(json(result, output).text());
             } else {
                 printDifferences(result);
             }
@@ -300,31 +293,21 @@ public final class ReplicaCommand {
                         result.getDifferent());
     }
 
-    private static void write(JsonGenerator json, CheckReplicasResponse result, JsonFormat format)
-            throws IOException {
-        json.writeStartObject();
-        json.writeFieldName("regions");
-        json.writeArray(
-                result.getRegionsList().toArray(String[]::new), 0, result.getRegionsCount());
-        json.writeNumberField("equal", result.getEqual());
-        json.writeNumberField("inFlight", result.getInFlight());
-        json.writeNumberField("different", result.getDifferent());
-        json.writeArrayFieldStart("differences");
-        for (ReplicaDifference difference : result.getDifferencesList()) {
-            json.writeStartObject();
-            json.writeFieldName("key");
-            JsonItems.writeItem(json, ItemCodec.fromWire(difference.getKey()), format);
-            // As strings, because versions exceed the precision of many JSON readers.
-            json.writeFieldName("versions");
-            json.writeArray(
-                    difference.getVersionsList().stream()
-                            .map(Object::toString)
-                            .toArray(String[]::new),
-                    0,
-                    difference.getVersionsCount());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+    private static Json json(CheckReplicasResponse result, Output output) {
+        return Json.object()
+                .put("regions", result.getRegionsList())
+                .put("equal", result.getEqual())
+                .put("inFlight", result.getInFlight())
+                .put("different", result.getDifferent())
+                .put(
+                        "differences",
+                        Json.array(result.getDifferencesList(), each -> json(each, output)));
+    }
+
+    /// Versions are strings, because they exceed the precision of many JSON readers.
+    private static Json json(ReplicaDifference difference, Output output) {
+        return Json.object()
+                .put("key", output.json(difference.getKey()))
+                .put("versions", Json.array(difference.getVersionsList(), Object::toString));
     }
 }

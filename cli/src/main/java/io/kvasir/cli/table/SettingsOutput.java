@@ -1,6 +1,5 @@
 package io.kvasir.cli.table;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.IndexSettings;
 import io.kvasir.client.TableDescription;
@@ -12,16 +11,13 @@ import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.ThroughputSettings;
 import io.kvasir.model.table.WarmThroughput;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of a table and its indexes, as text rows and as JSON members.
+/// The settings of a table and its indexes, as text rows.
 final class SettingsOutput {
     private SettingsOutput() {}
 
@@ -123,100 +119,10 @@ final class SettingsOutput {
                 : "off";
     }
 
-    private static String projection(TableIndex index) {
+    static String projection(TableIndex index) {
         if (index.showsAll()) {
             return "ALL";
         }
         return index.shows().isEmpty() ? "KEYS_ONLY" : "INCLUDE";
-    }
-
-    /// Adds members to the table's object.
-    static void write(JsonGenerator json, TableSettings settings) throws IOException {
-        json.writeBooleanField("deletionProtection", settings.deletionProtection());
-        json.writeStringField("tableClass", settings.tableClass().name());
-        json.writeBooleanField("encryptionRequested", settings.serverSideEncryption());
-        write(json, settings.capacity(), settings.throughput());
-        writeTags(json, settings.tags());
-        writePolicy(json, settings.resourcePolicy());
-    }
-
-    /// Adds members to an index's object.
-    ///
-    /// @param settings null for a local index
-    static void write(JsonGenerator json, TableIndex index, @Nullable IndexSettings settings)
-            throws IOException {
-        json.writeStringField("projection", projection(index));
-        if (!index.shows().isEmpty()) {
-            json.writeFieldName("nonKeyAttributes");
-            json.writeArray(index.shows().toArray(String[]::new), 0, index.shows().size());
-        }
-        if (settings != null) {
-            write(json, settings.capacity(), settings.throughput());
-        }
-    }
-
-    static void writePolicy(JsonGenerator json, Optional<ResourcePolicy> policy)
-            throws IOException {
-        if (policy.isPresent()) {
-            json.writeObjectFieldStart("resourcePolicy");
-            json.writeStringField("revision", policy.get().revision());
-            json.writeStringField("document", policy.get().document());
-            json.writeEndObject();
-        }
-    }
-
-    static void writeTags(JsonGenerator json, Map<String, String> tags) throws IOException {
-        json.writeObjectFieldStart("tags");
-        for (Map.Entry<String, String> tag : tags.entrySet()) {
-            json.writeStringField(tag.getKey(), tag.getValue());
-        }
-        json.writeEndObject();
-    }
-
-    private static void write(JsonGenerator json, Capacity capacity, ThroughputSettings throughput)
-            throws IOException {
-        json.writeObjectFieldStart("capacity");
-        switch (capacity) {
-            case Capacity.Provisioned(long reads, long writes) -> {
-                json.writeStringField("mode", "PROVISIONED");
-                writeUnits(json, "Units", reads, writes);
-            }
-            case Capacity.OnDemand(long reads, long writes) -> {
-                json.writeStringField("mode", "ON_DEMAND");
-                writeUnits(json, "UnitsMax", reads, writes);
-            }
-        }
-        json.writeEndObject();
-        WarmThroughput warm = throughput.warm().effective(capacity);
-        json.writeObjectFieldStart("warmThroughput");
-        writeUnits(json, "Units", warm.readUnits(), warm.writeUnits());
-        json.writeEndObject();
-        json.writeObjectFieldStart("autoScaling");
-        write(json, "read", throughput.readScaling());
-        write(json, "write", throughput.writeScaling());
-        json.writeEndObject();
-        json.writeStringField("contributorInsights", throughput.insights().name());
-    }
-
-    /// Omits a value of 0, which means that it is not set.
-    private static void writeUnits(JsonGenerator json, String suffix, long reads, long writes)
-            throws IOException {
-        if (reads > 0) {
-            json.writeNumberField("read" + suffix, reads);
-        }
-        if (writes > 0) {
-            json.writeNumberField("write" + suffix, writes);
-        }
-    }
-
-    private static void write(JsonGenerator json, String field, AutoScaling scaling)
-            throws IOException {
-        if (scaling.isEnabled()) {
-            json.writeObjectFieldStart(field);
-            json.writeNumberField("unitsMin", scaling.unitsMin());
-            json.writeNumberField("unitsMax", scaling.unitsMax());
-            json.writeNumberField("targetPercent", scaling.targetPercent());
-            json.writeEndObject();
-        }
     }
 }

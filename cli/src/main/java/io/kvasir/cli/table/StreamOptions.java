@@ -1,14 +1,11 @@
 package io.kvasir.cli.table;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.client.TableDescription;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
-import java.io.IOException;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -58,20 +55,5 @@ final class StreamOptions {
                         .map(end -> "readable until " + end)
                         .orElse("kept for " + stream.retentionHours() + " h")
                 + ")";
-    }
-
-    static void write(JsonGenerator json, ChangeStream stream) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("view", stream.view().name());
-        json.writeStringField("state", stream.state().name());
-        json.writeNumberField("retentionHours", stream.retentionHours());
-        json.writeStringField("createdAt", stream.createdAt().toString());
-        Optional<Instant> ended = stream.endedAt();
-        if (ended.isPresent()) {
-            json.writeStringField("endedAt", ended.get().toString());
-        }
-        SettingsOutput.writeTags(json, stream.tags());
-        SettingsOutput.writePolicy(json, stream.resourcePolicy());
-        json.writeEndObject();
     }
 }

@@ -1,7 +1,5 @@
 package io.kvasir.cli.table;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.backup.RecoveryCommand;
 import io.kvasir.cli.option.Confirmation;
 import io.kvasir.cli.option.Connection;
@@ -9,7 +7,6 @@ import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.Expiry;
-import io.kvasir.client.IndexSettings;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
@@ -21,6 +18,7 @@ import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.model.table.TableChange;
+import io.kvasir.runtime.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -235,15 +233,7 @@ public final class TableCommand {
         try (KvasirClient client = connection.open()) {
             List<String> names = client.listTables();
             if (output.isJson()) {
-                screen.out()
-                        .println(
-                                JsonItems.written(json -> {
-                                    json.writeStartArray();
-                                    for (String name : names) {
-                                        json.writeString(name);
-                                    }
-                                    json.writeEndArray();
-                                }));
+                screen.out().println(Json.of(names).text());
             } else {
                 names.forEach(screen.out()::println);
             }
@@ -292,7 +282,7 @@ public final class TableCommand {
             boolean withSettings) {
         table.warnings().forEach(screen::warn);
         if (output.isJson()) {
-            screen.out().println(JsonItems.written(json -> write(json, table, expiry, status)));
+            screen.out().println(TableJson.of(table, expiry, status).text());
             return;
         }
         TextTable rows = new TextTable(List.of("table", table.name()));
@@ -333,68 +323,6 @@ public final class TableCommand {
         rows.row(List.of("created", table.createdAt().toString()));
         rows.row(List.of("id", table.id()));
         screen.out().print(rows.rendered(screen.columns()));
-    }
-
-    private static void write(
-            JsonGenerator json, TableDescription table, Expiry expiry, TableStatus status)
-            throws IOException {
-        json.writeStartObject();
-        json.writeStringField("table", table.name());
-        json.writeStringField("state", table.state().name());
-        write(json, "partitionKey", table.keySchema().partitionKey());
-        if (table.keySchema().sortKey().isPresent()) {
-            write(json, "sortKey", table.keySchema().sortKey().get());
-        }
-        if (expiry.attribute().isPresent()) {
-            json.writeObjectFieldStart("expiry");
-            json.writeStringField("attribute", expiry.attribute().get());
-            json.writeStringField("status", expiry.status().name());
-            json.writeBooleanField("returnsExpired", expiry.returnsExpired());
-            json.writeEndObject();
-        }
-        if (!table.indexes().isEmpty()) {
-            json.writeArrayFieldStart("indexes");
-            for (TableIndex index : table.indexes()) {
-                write(json, index, table.indexSettings().get(index.name()));
-            }
-            json.writeEndArray();
-        }
-        if (!table.streams().isEmpty()) {
-            json.writeArrayFieldStart("streams");
-            for (ChangeStream stream : table.streams()) {
-                StreamOptions.write(json, stream);
-            }
-            json.writeEndArray();
-        }
-        json.writeStringField("createdAt", table.createdAt().toString());
-        json.writeStringField("id", table.id());
-        SettingsOutput.write(json, table.settings());
-        status.write(json);
-        if (!table.warnings().isEmpty()) {
-            json.writeFieldName("warnings");
-            json.writeArray(table.warnings().toArray(String[]::new), 0, table.warnings().size());
-        }
-        json.writeEndObject();
-    }
-
-    private static void write(
-            JsonGenerator json, TableIndex index, @Nullable IndexSettings settings)
-            throws IOException {
-        json.writeStartObject();
-        json.writeStringField("name", index.name());
-        json.writeStringField("scope", index.scope().name());
-        json.writeStringField("keys", IndexArgument.shown(index));
-        json.writeStringField("state", index.state().name());
-        SettingsOutput.write(json, index, settings);
-        json.writeEndObject();
-    }
-
-    private static void write(JsonGenerator json, String field, KeyAttribute attribute)
-            throws IOException {
-        json.writeObjectFieldStart(field);
-        json.writeStringField("name", attribute.name());
-        json.writeStringField("type", attribute.type().name());
-        json.writeEndObject();
     }
 
     private static String shown(KeyAttribute attribute) {

@@ -1,6 +1,5 @@
 package io.kvasir.cli.table;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.cli.backup.RecoveryOutput;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
@@ -13,7 +12,6 @@ import io.kvasir.proto.v1.RejectedSetting;
 import io.kvasir.proto.v1.ReplicasResponse;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.TableReplica;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -86,59 +84,5 @@ record TableStatus(
             rows.row(List.of("", "cannot apply " + setting.getName() + ": " + setting.getReason()));
             rows.row(List.of("", "remedy: " + setting.getRemedy()));
         }
-    }
-
-    /// Adds members to the table's object.
-    void write(JsonGenerator json) throws IOException {
-        if (restore.isPresent()) {
-            json.writeFieldName("restore");
-            RecoveryOutput.write(json, restore.get());
-        }
-        if (recovery.filter(RecoveryStatus::getEnabled).isPresent()) {
-            json.writeFieldName("recovery");
-            RecoveryOutput.write(json, recovery.orElseThrow());
-        }
-        if (replicas.isPresent()) {
-            write(json, replicas.get());
-        }
-    }
-
-    static void write(JsonGenerator json, ReplicasResponse state) throws IOException {
-        json.writeStringField("multiRegionConsistency", state.getStrong() ? "STRONG" : "EVENTUAL");
-        json.writeArrayFieldStart("replicas");
-        for (TableReplica replica : state.getReplicasList()) {
-            json.writeStartObject();
-            json.writeStringField("region", replica.getRegion());
-            json.writeStringField("state", replica.getState().name());
-            json.writeBooleanField("local", replica.getLocal());
-            json.writeNumberField("conflicts", replica.getConflicts());
-            if (replica.hasLagMs()) {
-                json.writeNumberField("lagMs", replica.getLagMs());
-            }
-            if (replica.hasScanPercent()) {
-                json.writeNumberField("scanPercent", replica.getScanPercent());
-            }
-            if (!replica.getError().isEmpty()) {
-                json.writeStringField("error", replica.getError());
-            }
-            if (replica.getRejectedSettingsCount() > 0) {
-                write(json, replica.getRejectedSettingsList());
-            }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-    }
-
-    private static void write(JsonGenerator json, List<RejectedSetting> settings)
-            throws IOException {
-        json.writeArrayFieldStart("rejectedSettings");
-        for (RejectedSetting setting : settings) {
-            json.writeStartObject();
-            json.writeStringField("name", setting.getName());
-            json.writeStringField("reason", setting.getReason());
-            json.writeStringField("remedy", setting.getRemedy());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
     }
 }

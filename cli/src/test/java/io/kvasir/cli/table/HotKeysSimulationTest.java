@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.cli.option.Output;
 import io.kvasir.control.capacity.CapacityShares;
 import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.capacity.HotKeys;
@@ -112,7 +112,7 @@ class HotKeysSimulationTest {
         setMode(ContributorInsights.THROTTLED_KEYS);
         assertThat(list().hasAccessed()).isFalse();
         setMode(ContributorInsights.DISABLED);
-        assertThat(HotKeysOutput.json(list(), JsonFormat.PLAIN))
+        assertThat(HotKeysOutput.json(list(), new Output()))
                 .isEqualTo("{\"mode\":\"DISABLED\",\"windowMs\":10000}");
         assertThatThrownBy(() -> hotKeys.list(table(), "absent", nanos))
                 .hasMessage("table Orders has no global index absent");
@@ -140,7 +140,7 @@ class HotKeysSimulationTest {
         setMode(ContributorInsights.ACCESSED_AND_THROTTLED_KEYS);
         load(2, 4, _ -> hostile);
 
-        String json = HotKeysOutput.json(list(), JsonFormat.PLAIN);
+        String json = HotKeysOutput.json(list(), new Output());
 
         assertThat(JsonItems.readValue(shown)).isEqualTo(hostile.get("pk"));
         assertThat(json).matches("[ -~]*").contains("{\"pk\":" + shown + ",\"sk\":7}");

@@ -1,6 +1,5 @@
 package io.kvasir.control.console;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.control.health.NodeCapacity;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.health.NodeReport;
@@ -12,13 +11,16 @@ import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.placement.plan.Rejection;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.proto.v1.HealthReport;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The cluster overview document: members, totals, nodes, tables, operations and the last plan's
 /// rejections. Lists are truncated to the fullest or most recent entries.
@@ -29,8 +31,7 @@ record ClusterDocument(
         History operations,
         Plan plan,
         Duration planning,
-        Members members)
-        implements Json {
+        Members members) {
     private static final int NODES_SHOWN_MAX = 500;
     private static final int OPERATIONS_SHOWN_MAX = 100;
     private static final int REJECTIONS_SHOWN_MAX = 100;
@@ -72,29 +73,23 @@ record ClusterDocument(
         }
     }
 
-    @Override
-    public void to(JsonGenerator json) throws IOException {
-        json.writeStartObject();
-        json.writeNumberField("at", snapshot.now().toEpochMilli());
-        json.writeStringField("answeredBy", members.self());
-        json.writeStringField("leader", members.leader().orElse(""));
-        json.writeArrayFieldStart("controlPlanes");
-        for (String member : members.all()) {
-            json.writeString(member);
-        }
-        json.writeEndArray();
-        json.writeNumberField("mapVersion", snapshot.state().version());
-        json.writeNumberField("partitions", snapshot.state().partitions().size());
-        writeNodes(json);
-        tables.to(json);
-        json.writeFieldName("health");
-        json.writeRawValue(ProtoJson.print(report));
-        writeOperations(json);
-        writePlan(json);
-        json.writeEndObject();
+    Json json() {
+        return Json.object()
+                .put("at", snapshot.now().toEpochMilli())
+                .put("answeredBy", members.self())
+                .put("leader", members.leader().orElse(""))
+                .put("controlPlanes", members.all())
+                .put("mapVersion", snapshot.state().version())
+                .put("partitions", snapshot.state().partitions().size())
+                .putAll(nodes())
+                .putAll(tables.json())
+                .put("health", Json.raw(ProtoJson.print(report)))
+                .put("operationsRunning", operations.running().size())
+                .put("operations", latestOperations())
+                .put("plan", json(plan));
     }
 
-    private void writeNodes(JsonGenerator json) throws IOException {
+    private JsonObject nodes() {
         List<Shown> nodes = new ArrayList<>();
         int alive = 0;
         for (Node node : snapshot.state().nodes().values()) {
@@ -111,95 +106,79 @@ record ClusterDocument(
                                     .orElse(Figures.NONE),
                             report.map(this::silentMillis).orElse(-1L)));
         }
-        json.writeNumberField("nodeCount", nodes.size());
-        json.writeNumberField("nodesAlive", alive);
+
         if (nodes.size() > NODES_SHOWN_MAX) {
             // Unhealthy nodes come first.
             nodes.sort(
                     Comparator.comparing((Shown each) -> each.health() == NodeHealth.ALIVE)
                             .thenComparingLong(each -> -each.figures().stored()));
         }
-        json.writeArrayFieldStart("nodes");
-        for (Shown each : nodes.subList(0, Math.min(nodes.size(), NODES_SHOWN_MAX))) {
-            write(json, each);
-        }
-        json.writeEndArray();
+        return Json.object()
+                .put("nodeCount", nodes.size())
+                .put("nodesAlive", alive)
+                .put("nodes", nodes.stream().limit(NODES_SHOWN_MAX).map(this::json).toList());
     }
 
     private long silentMillis(NodeReport report) {
         return Duration.ofNanos(snapshot.nowNanos() - report.atNanos()).toMillis();
     }
 
-    private void write(JsonGenerator json, Shown each) throws IOException {
+    private Json json(Shown each) {
         Figures figures = each.figures();
-        json.writeStartObject();
-        json.writeStringField("id", each.node().id().value());
-        json.writeStringField("zone", each.node().zone());
-        json.writeStringField("address", each.node().storageAddress());
-        json.writeStringField("health", each.health().name().toLowerCase(Locale.ROOT));
-        json.writeBooleanField("draining", snapshot.state().draining().contains(each.node().id()));
-        json.writeNumberField("silentMs", each.silentMillis());
-        json.writeNumberField("replicas", figures.replicas());
-        json.writeNumberField("leaders", figures.leaders());
-        json.writeNumberField("storedBytes", figures.stored());
         NodeCapacity capacity = figures.capacity();
-        json.writeNumberField("diskBytes", capacity.diskBytes());
-        json.writeNumberField("diskFreeBytes", capacity.diskFreeBytes());
-        if (each.health() == NodeHealth.ALIVE && capacity.cpuLoad().isPresent()) {
-            json.writeNumberField("cpuLoad", capacity.cpuLoad().getAsDouble());
-        }
-        json.writeNumberField("readUnits", figures.reads());
-        json.writeNumberField("writeUnits", figures.writes());
-        json.writeEndObject();
+        boolean hasCpuLoad = each.health() == NodeHealth.ALIVE && capacity.cpuLoad().isPresent();
+        return Json.object()
+                .put("id", each.node().id().value())
+                .put("zone", each.node().zone())
+                .put("address", each.node().storageAddress())
+                .put("health", each.health().name().toLowerCase(Locale.ROOT))
+                .put("draining", snapshot.state().draining().contains(each.node().id()))
+                .put("silentMs", each.silentMillis())
+                .put("replicas", figures.replicas())
+                .put("leaders", figures.leaders())
+                .put("storedBytes", figures.stored())
+                .put("diskBytes", capacity.diskBytes())
+                .put("diskFreeBytes", capacity.diskFreeBytes())
+                .putIf(hasCpuLoad, "cpuLoad", capacity.cpuLoad().orElse(0))
+                .put("readUnits", figures.reads())
+                .put("writeUnits", figures.writes());
     }
 
-    private void writeOperations(JsonGenerator json) throws IOException {
-        json.writeNumberField("operationsRunning", operations.running().size());
-        json.writeArrayFieldStart("operations");
-        int left = OPERATIONS_SHOWN_MAX;
-        for (Operation each : operations.running().sequencedValues()) {
-            if (left-- > 0) {
-                write(json, each);
-            }
-        }
-        for (Operation each : operations.ended()) {
-            if (left-- > 0) {
-                write(json, each);
-            }
-        }
-        json.writeEndArray();
+    private List<Json> latestOperations() {
+        return Stream.concat(
+                        operations.running().sequencedValues().stream(),
+                        operations.ended().stream())
+                .limit(OPERATIONS_SHOWN_MAX)
+                .map(this::json)
+                .toList();
     }
 
-    private void write(JsonGenerator json, Operation each) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("kind", each.kind().name().toLowerCase(Locale.ROOT));
-        json.writeStringField("subject", each.subject());
-        json.writeStringField("goal", each.goal());
-        json.writeStringField("step", each.step());
-        json.writeNumberField("begunAt", each.begunAt().toEpochMilli());
-        if (each.endedAt().isPresent()) {
-            json.writeNumberField("endedAt", each.endedAt().get().toEpochMilli());
-        }
-        json.writeNumberField("bytesDone", each.bytesDone());
-        json.writeNumberField("bytesTotal", each.bytesTotal());
-        json.writeNumberField("etaMs", each.etaMillis(snapshot.now()));
-        json.writeEndObject();
+    private Json json(Operation each) {
+        return Json.object()
+                .put("kind", each.kind().name().toLowerCase(Locale.ROOT))
+                .put("subject", each.subject())
+                .put("goal", each.goal())
+                .put("step", each.step())
+                .put("begunAt", each.begunAt().toEpochMilli())
+                .putIfPresent("endedAt", each.endedAt().map(Instant::toEpochMilli))
+                .put("bytesDone", each.bytesDone())
+                .put("bytesTotal", each.bytesTotal())
+                .put("etaMs", each.etaMillis(snapshot.now()));
     }
 
-    private void writePlan(JsonGenerator json) throws IOException {
-        json.writeObjectFieldStart("plan");
-        json.writeNumberField("tookMs", planning.toNanos() / 1e6);
-        json.writeNumberField("actions", plan.actions().size());
-        json.writeNumberField("rejections", plan.rejections().size());
-        json.writeArrayFieldStart("whyNot");
-        for (Rejection each : plan.rejections().stream().limit(REJECTIONS_SHOWN_MAX).toList()) {
-            json.writeStartObject();
-            json.writeStringField("subject", each.subject());
-            json.writeStringField("candidate", each.candidate());
-            json.writeStringField("reason", each.reason());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+    private Json json(Plan last) {
+        List<Rejection> shown = last.rejections().stream().limit(REJECTIONS_SHOWN_MAX).toList();
+        return Json.object()
+                .put("tookMs", planning.toNanos() / 1e6)
+                .put("actions", last.actions().size())
+                .put("rejections", last.rejections().size())
+                .put("whyNot", Json.array(shown, this::json));
+    }
+
+    private Json json(Rejection each) {
+        return Json.object()
+                .put("subject", each.subject())
+                .put("candidate", each.candidate())
+                .put("reason", each.reason());
     }
 }

@@ -1,10 +1,10 @@
 package io.kvasir.control.console;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.control.service.LeaderGate;
 import io.kvasir.model.Bytes;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.runtime.http.Page;
+import io.kvasir.runtime.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The web console's pages and JSON API. Every control plane serves it; followers forward requests
@@ -117,7 +116,7 @@ public final class Console implements Page.Source {
                         values.stream().findFirst().ifPresent(v -> query.put(key, v)));
         Json local =
                 switch (name) {
-                    case "session" -> json -> writeSession(json, request);
+                    case "session" -> session(request);
                     case "traffic" ->
                             json ->
                                     routers.traffic()
@@ -126,22 +125,17 @@ public final class Console implements Page.Source {
                                                     query.getOrDefault("table", ""),
                                                     Instant.now());
                     case "routers" ->
-                            json ->
-                                    json.writeRawValue(
-                                            routers.reports().stream()
-                                                    .map(ProtoJson::print)
-                                                    .collect(Collectors.joining(",", "[", "]")));
+                            Json.array(routers.reports(), each -> Json.raw(ProtoJson.print(each)));
                     default -> null;
                 };
-        return local == null ? answer(name, query) : new ApiResponse(200, local.written());
+        return local == null ? answer(name, query) : new ApiResponse(200, local.bytes());
     }
 
-    private void writeSession(JsonGenerator json, Page.Request request) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("user", request.login().map(Page.Login::user).orElse(""));
-        json.writeBooleanField("hasUsers", access == DataAccess.LOGIN);
-        json.writeStringField("dataDenial", access.denial(request).orElse(""));
-        json.writeEndObject();
+    private Json session(Page.Request request) {
+        return Json.object()
+                .put("user", request.login().map(Page.Login::user).orElse(""))
+                .put("hasUsers", access == DataAccess.LOGIN)
+                .put("dataDenial", access.denial(request).orElse(""));
     }
 
     private ApiResponse answer(String name, Map<String, String> query) {
@@ -153,15 +147,10 @@ public final class Console implements Page.Source {
     }
 
     private static ApiResponse withoutLeader() {
+        Json health = Json.raw(ProtoJson.print(HealthReports.withoutControlPlane()));
         Json document =
-                json -> {
-                    json.writeStartObject();
-                    json.writeStringField("error", "the control plane has no leader");
-                    json.writeFieldName("health");
-                    json.writeRawValue(ProtoJson.print(HealthReports.withoutControlPlane()));
-                    json.writeEndObject();
-                };
-        return new ApiResponse(503, document.written());
+                Json.object().put("error", "the control plane has no leader").put("health", health);
+        return new ApiResponse(503, document.bytes());
     }
 
     /// Serves a request forwarded by a control plane that believes this one is the leader.

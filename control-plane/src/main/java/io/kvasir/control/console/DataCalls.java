@@ -19,6 +19,7 @@ import io.kvasir.proto.v1.GroupsGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.runtime.http.Page;
+import io.kvasir.runtime.json.Json;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -94,15 +95,11 @@ final class DataCalls {
         } catch (RequestFailedException | InvalidArgumentException e) {
             RequestFailure failure = Errors.of(e);
             Json error =
-                    json -> {
-                        json.writeStartObject();
-                        json.writeStringField("error", failure.message());
-                        json.writeStringField("code", failure.code().name());
-                        json.writeBooleanField(
-                                "unknown", failure.code().effect() == ErrorCode.Effect.UNKNOWN);
-                        json.writeEndObject();
-                    };
-            return new ApiResponse(200, error.written());
+                    Json.object()
+                            .put("error", failure.message())
+                            .put("code", failure.code())
+                            .put("unknown", failure.code().effect() == ErrorCode.Effect.UNKNOWN);
+            return new ApiResponse(200, error.bytes());
         }
     }
 }

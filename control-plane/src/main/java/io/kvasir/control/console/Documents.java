@@ -9,6 +9,7 @@ import io.kvasir.control.service.LeaderGate;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.Bytes;
 import io.kvasir.proto.v1.HealthReport;
+import io.kvasir.runtime.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -83,7 +84,7 @@ public final class Documents {
                 .map(TableEntry::table)
                 .filter(table -> table.name().value().equals(name))
                 .findFirst()
-                .map(table -> new ApiResponse(200, tables(snapshot).of(table).written()))
+                .map(table -> new ApiResponse(200, tables(snapshot).of(table).bytes()))
                 .orElseGet(() -> ApiResponse.failed(404, "there is no table '" + name + "'"));
     }
 
@@ -121,7 +122,7 @@ public final class Documents {
         if (known != null && known.untilNanos() - begun > 0) {
             return known.json();
         }
-        Bytes json = build(asked).written();
+        Bytes json = build(asked).bytes();
         long now = nanoClock.getAsLong();
         long rest = Math.max(FRESH_NANOS, (now - begun) * PAUSE_FACTOR);
         kept.remove(asked);
@@ -135,19 +136,24 @@ public final class Documents {
     private Json build(CacheKey asked) {
         ClusterSnapshot snapshot = cluster.snapshot();
         return switch (asked.document()) {
-            case "heat" -> new HeatDocument(snapshot.state(), heat.history().columns());
+            case "heat" -> new HeatDocument(snapshot.state(), heat.history().columns()).json();
             case "partitions" ->
                     new PartitionsDocument(
-                            snapshot, reconciler.limits(), reconciler.lastPlan(), asked.question());
+                                    snapshot,
+                                    reconciler.limits(),
+                                    reconciler.lastPlan(),
+                                    asked.question())
+                            .json();
             default ->
                     new ClusterDocument(
-                            snapshot,
-                            tables(snapshot),
-                            health.get(),
-                            reconciler.operations(),
-                            reconciler.lastPlan(),
-                            reconciler.planning(),
-                            new ClusterDocument.Members(self, gate.leader(), members));
+                                    snapshot,
+                                    tables(snapshot),
+                                    health.get(),
+                                    reconciler.operations(),
+                                    reconciler.lastPlan(),
+                                    reconciler.planning(),
+                                    new ClusterDocument.Members(self, gate.leader(), members))
+                            .json();
         };
     }
 }

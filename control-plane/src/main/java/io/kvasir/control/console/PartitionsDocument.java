@@ -1,6 +1,5 @@
 package io.kvasir.control.console;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
@@ -13,7 +12,7 @@ import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,8 +22,7 @@ import java.util.Optional;
 /// The partitions document: the busiest, largest or first partitions, or a single partition with
 /// the planner's full explanation.
 record PartitionsDocument(
-        ClusterSnapshot snapshot, PlacementLimits limits, Plan plan, Query question)
-        implements Json {
+        ClusterSnapshot snapshot, PlacementLimits limits, Plan plan, Query question) {
     private static final int TABLES_NAMED_MAX = 3;
 
     /// @param only a single partition's id; 0 lists partitions in the given order
@@ -39,17 +37,11 @@ record PartitionsDocument(
 
     private record Shown(PartitionEntry entry, ReplicaLoad load, long bytes) {}
 
-    @Override
-    public void to(JsonGenerator json) throws IOException {
+    Json json() {
         TablesByKey tables = new TablesByKey(snapshot.state());
-        json.writeStartObject();
-        json.writeNumberField("count", snapshot.state().partitions().size());
-        json.writeArrayFieldStart("partitions");
-        for (Shown each : chosen()) {
-            write(json, each, tables);
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+        return Json.object()
+                .put("count", snapshot.state().partitions().size())
+                .put("partitions", Json.array(chosen(), each -> json(each, tables)));
     }
 
     private List<Shown> chosen() {
@@ -88,36 +80,31 @@ record PartitionsDocument(
                 leader.map(ReplicaReport::storedBytes).orElse(0L));
     }
 
-    private void write(JsonGenerator json, Shown each, TablesByKey tables) throws IOException {
+    private Json json(Shown each, TablesByKey tables) {
         PartitionEntry entry = each.entry();
         KeyRange range = entry.range();
-        json.writeStartObject();
-        json.writeStringField("id", entry.id().toString());
-        json.writeNumberField("epoch", entry.epoch().value());
-        json.writeStringField("start", Keys.shown(range.start()));
-        json.writeStringField("end", range.end() == null ? "" : Keys.shown(range.end()));
-        writeAll(json, "tables", tables.in(range, TABLES_NAMED_MAX));
-        json.writeNumberField("storedBytes", each.bytes());
-        json.writeNumberField("readUnits", each.load().readUnits());
-        json.writeNumberField("writeUnits", each.load().writeUnits());
         Optional<NodeId> leader = snapshot.group(entry.id()).map(GroupReport::leader);
-        json.writeStringField("leader", leader.map(NodeId::value).orElse(""));
-        json.writeBooleanField("settled", snapshot.isSettled(entry));
-        json.writeArrayFieldStart("replicas");
-        for (ReplicaId replica : entry.replicas()) {
-            json.writeStartObject();
-            json.writeStringField("node", replica.node().value());
-            json.writeStringField("role", role(entry, replica));
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        writeAll(
-                json,
-                "whyNot",
+        List<String> whyNot =
                 question.only() == 0
                         ? WhyNot.of(plan, entry)
-                        : WhyNot.of(snapshot, limits, plan, entry));
-        json.writeEndObject();
+                        : WhyNot.of(snapshot, limits, plan, entry);
+        return Json.object()
+                .put("id", entry.id().toString())
+                .put("epoch", entry.epoch().value())
+                .put("start", Keys.shown(range.start()))
+                .put("end", range.end() == null ? "" : Keys.shown(range.end()))
+                .put("tables", tables.in(range, TABLES_NAMED_MAX))
+                .put("storedBytes", each.bytes())
+                .put("readUnits", each.load().readUnits())
+                .put("writeUnits", each.load().writeUnits())
+                .put("leader", leader.map(NodeId::value).orElse(""))
+                .put("settled", snapshot.isSettled(entry))
+                .put("replicas", Json.array(entry.replicas(), replica -> json(entry, replica)))
+                .put("whyNot", whyNot);
+    }
+
+    private Json json(PartitionEntry entry, ReplicaId replica) {
+        return Json.object().put("node", replica.node().value()).put("role", role(entry, replica));
     }
 
     private String role(PartitionEntry entry, ReplicaId replica) {
@@ -125,14 +112,5 @@ record PartitionsDocument(
                 .replica(replica.node(), entry.id())
                 .map(report -> report.role().name().toLowerCase(Locale.ROOT))
                 .orElse("not reported");
-    }
-
-    private static void writeAll(JsonGenerator json, String name, List<String> texts)
-            throws IOException {
-        json.writeArrayFieldStart(name);
-        for (String text : texts) {
-            json.writeString(text);
-        }
-        json.writeEndArray();
     }
 }

@@ -1,6 +1,5 @@
 package io.kvasir.control.console;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
@@ -15,7 +14,8 @@ import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.ClusterCodec;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,8 +28,7 @@ import java.util.stream.Stream;
 /// The tables document: size and throughput of each table and global index. `readUnits` and
 /// `writeUnits` are its own; `own` and `shared` sum the partitions that it has alone or with
 /// others.
-record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates> consumed)
-        implements Json {
+record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates> consumed) {
     private static final int TABLES_SHOWN_MAX = 500;
     private static final String JOBS_TABLE = "kvasir.jobs";
 
@@ -68,8 +67,7 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
             Sum shared,
             Optional<TableSize> size) {}
 
-    @Override
-    public void to(JsonGenerator json) throws IOException {
+    JsonObject json() {
         TablesByKey byKey = new TablesByKey(snapshot.state());
         List<Shown> tables = new ArrayList<>();
         for (TableEntry entry : snapshot.state().tables().values()) {
@@ -77,43 +75,34 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
                 tables.addAll(shown(entry.table(), byKey));
             }
         }
-        json.writeNumberField("tableCount", tables.size());
+
         if (tables.size() > TABLES_SHOWN_MAX) {
             tables.sort(
                     Comparator.comparingLong(
                                     (Shown each) -> each.own().bytes() + each.shared().bytes())
                             .reversed());
         }
-        json.writeArrayFieldStart("tables");
-        for (Shown each : tables.subList(0, Math.min(tables.size(), TABLES_SHOWN_MAX))) {
-            write(json, each);
-        }
-        json.writeEndArray();
+        return Json.object()
+                .put("tableCount", tables.size())
+                .put("tables", tables.stream().limit(TABLES_SHOWN_MAX).map(this::json).toList());
     }
 
     /// The document of one table: its definition, and the figures of itself and its global indexes.
     Json of(Table table) {
-        return json -> {
-            json.writeStartObject();
-            json.writeFieldName("table");
-            Table sized =
-                    table.with(
-                            table.indexes().stream()
-                                    .map(index ->
-                                            index.with(
-                                                    snapshot.size(table, index),
-                                                    OptionalLong.empty()))
-                                    .toList());
-            json.writeRawValue(
-                    ProtoJson.print(ClusterCodec.toWire(sized).toBuilder().clearManaged().build()));
-            json.writeBooleanField("restored", table.managed().restoreSummary().isPresent());
-            json.writeArrayFieldStart("figures");
-            for (Shown each : shown(table, new TablesByKey(snapshot.state()))) {
-                write(json, each);
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-        };
+        Table sized =
+                table.with(
+                        table.indexes().stream()
+                                .map(index ->
+                                        index.with(
+                                                snapshot.size(table, index), OptionalLong.empty()))
+                                .toList());
+        String definition =
+                ProtoJson.print(ClusterCodec.toWire(sized).toBuilder().clearManaged().build());
+        List<Shown> figures = shown(table, new TablesByKey(snapshot.state()));
+        return Json.object()
+                .put("table", Json.raw(definition))
+                .put("restored", table.managed().restoreSummary().isPresent())
+                .put("figures", Json.array(figures, this::json));
     }
 
     private List<Shown> shown(Table table, TablesByKey byKey) {
@@ -145,46 +134,39 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
                 named, partitions.size(), owned, own, shared, snapshot.size(named.keyspace()));
     }
 
-    private void write(JsonGenerator json, Shown each) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("name", each.named().name());
-        json.writeStringField("state", each.named().state().toLowerCase(Locale.ROOT));
-        Table table = each.named().table();
-        if (each.named().index().isEmpty() && table.expiry().isOn()) {
-            json.writeStringField(
-                    "expiresBy", table.settings().timeToLiveAttribute().orElseThrow());
-        }
-        Optional<ChangeStream> stream = table.stream().filter(latest -> latest.state().isOn());
-        if (each.named().index().isEmpty() && stream.isPresent()) {
-            json.writeStringField("stream", stream.get().view().name());
-        }
-        OptionalLong lag =
-                each.named().index().isPresent()
-                        ? snapshot.indexLagMs(table.keyspace(), each.named().keyspace())
-                        : OptionalLong.empty();
-        if (lag.isPresent()) {
-            json.writeNumberField("lagMs", lag.getAsLong());
-        }
-        json.writeNumberField("partitions", each.partitions());
-        json.writeNumberField("ownPartitions", each.ownPartitions());
-        if (each.size().isPresent()) {
-            json.writeNumberField("items", each.size().get().items());
-            json.writeNumberField("itemBytes", each.size().get().bytes());
+    private Json json(Shown each) {
+        Named named = each.named();
+        Table table = named.table();
+        JsonObject json =
+                Json.object()
+                        .put("name", named.name())
+                        .put("state", named.state().toLowerCase(Locale.ROOT));
+        if (named.index().isPresent()) {
+            snapshot.indexLagMs(table.keyspace(), named.keyspace())
+                    .ifPresent(lag -> json.put("lagMs", lag));
+        } else {
+            Optional<String> ttlAttribute =
+                    table.settings().timeToLiveAttribute().filter(_ -> table.expiry().isOn());
+            Optional<ChangeStream> stream = table.stream().filter(latest -> latest.state().isOn());
+            json.putIfPresent("expiresBy", ttlAttribute)
+                    .putIfPresent("stream", stream.map(ChangeStream::view));
         }
         ConsumedUnits.Rates rates =
-                consumed.getOrDefault(each.named().keyspace().value(), ConsumedUnits.Rates.NONE);
-        json.writeNumberField("readUnits", rates.reads());
-        json.writeNumberField("writeUnits", rates.writes());
-        write(json, "own", each.own());
-        write(json, "shared", each.shared());
-        json.writeEndObject();
+                consumed.getOrDefault(named.keyspace().value(), ConsumedUnits.Rates.NONE);
+        return json.put("partitions", each.partitions())
+                .put("ownPartitions", each.ownPartitions())
+                .putIfPresent("items", each.size().map(TableSize::items))
+                .putIfPresent("itemBytes", each.size().map(TableSize::bytes))
+                .put("readUnits", rates.reads())
+                .put("writeUnits", rates.writes())
+                .put("own", json(each.own()))
+                .put("shared", json(each.shared()));
     }
 
-    private static void write(JsonGenerator json, String name, Sum sum) throws IOException {
-        json.writeObjectFieldStart(name);
-        json.writeNumberField("storedBytes", sum.bytes());
-        json.writeNumberField("readUnits", sum.reads());
-        json.writeNumberField("writeUnits", sum.writes());
-        json.writeEndObject();
+    private static Json json(Sum sum) {
+        return Json.object()
+                .put("storedBytes", sum.bytes())
+                .put("readUnits", sum.reads())
+                .put("writeUnits", sum.writes());
     }
 }

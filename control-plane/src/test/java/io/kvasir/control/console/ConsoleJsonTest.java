@@ -81,17 +81,20 @@ class ConsoleJsonTest {
 
         String actual =
                 Stream.of(
-                                cluster(snapshot, tables).written(),
-                                tables.of(music).written(),
+                                cluster(snapshot, tables).json().bytes(),
+                                tables.of(music).bytes(),
                                 new PartitionsDocument(
                                                 snapshot, limits, PLAN, new Query(Order.HEAT, 9, 0))
-                                        .written(),
+                                        .json()
+                                        .bytes(),
                                 new PartitionsDocument(
                                                 snapshot, limits, PLAN, new Query(Order.KEY, 9, 7))
-                                        .written(),
+                                        .json()
+                                        .bytes(),
                                 new HeatDocument(snapshot.state(), List.of(HeatColumn.of(snapshot)))
-                                        .written(),
-                                new HeatDocument(snapshot.state(), List.of()).written(),
+                                        .json()
+                                        .bytes(),
+                                new HeatDocument(snapshot.state(), List.of()).json().bytes(),
                                 ApiResponse.failed(404, "no \"such\" table").json())
                         .map(json -> new String(json.array(), UTF_8) + "\n")
                         .collect(Collectors.joining());

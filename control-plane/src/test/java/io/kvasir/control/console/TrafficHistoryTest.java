@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.proto.internal.v1.RouterReport;
 import io.kvasir.proto.internal.v1.Traffic;
+import io.kvasir.runtime.json.Json;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,6 @@ class TrafficHistoryTest {
 
     private String document(String table, int seconds) {
         Json document = json -> history.write(json, table, START.plusSeconds(seconds));
-        return new String(document.written().array(), UTF_8);
+        return new String(document.bytes().array(), UTF_8);
     }
 }

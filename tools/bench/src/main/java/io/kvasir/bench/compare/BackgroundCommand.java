@@ -1,17 +1,17 @@
 package io.kvasir.bench.compare;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.bench.load.Window;
 import io.kvasir.bench.servers.KvasirServers;
 import io.kvasir.bench.servers.Variant;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import io.kvasir.runtime.port.LoopbackPorts;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator.SplittableGenerator;
@@ -103,22 +103,13 @@ abstract class BackgroundCommand implements Callable<Integer> {
 
     private void show(BackgroundRun.Result result) {
         if (json) {
-            screen.out()
-                    .println(
-                            JsonItems.written(writer -> {
-                                writer.writeStartObject();
-                                writer.writeArrayFieldStart("results");
-                                writer.writeStartObject();
-                                writer.writeNumberField("items", items);
-                                writer.writeNumberField(
-                                        work.outcome() + "_per_s",
-                                        Math.round(result.itemsPerSecond()));
-                                write(writer, "before", result.before());
-                                write(writer, "meanwhile", result.meanwhile());
-                                writer.writeEndObject();
-                                writer.writeEndArray();
-                                writer.writeEndObject();
-                            }));
+            Json figures =
+                    Json.object()
+                            .put("items", items)
+                            .put(work.outcome() + "_per_s", Math.round(result.itemsPerSecond()))
+                            .putAll(json("before", result.before()))
+                            .putAll(json("meanwhile", result.meanwhile()));
+            screen.out().println(Json.object().put("results", List.of(figures)).text());
             return;
         }
         screen.out()
@@ -144,10 +135,11 @@ abstract class BackgroundCommand implements Callable<Integer> {
                         writes.errors());
     }
 
-    private static void write(JsonGenerator json, String when, Window writes) throws IOException {
-        json.writeNumberField("writes_per_s_" + when, Math.round(writes.operationsPerSecond()));
-        json.writeNumberField("p50_ms_" + when, writes.percentileMillis(Report.P50));
-        json.writeNumberField("p99_ms_" + when, writes.percentileMillis(Report.P99));
-        json.writeNumberField("errors_" + when, writes.errors());
+    private static JsonObject json(String when, Window writes) {
+        return Json.object()
+                .put("writes_per_s_" + when, Math.round(writes.operationsPerSecond()))
+                .put("p50_ms_" + when, writes.percentileMillis(Report.P50))
+                .put("p99_ms_" + when, writes.percentileMillis(Report.P99))
+                .put("errors_" + when, writes.errors());
     }
 }

@@ -1,6 +1,5 @@
 package io.kvasir.bench.compare;
 
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.bench.servers.KvasirServers;
 import io.kvasir.bench.servers.Site;
 import io.kvasir.bench.servers.Target;
@@ -8,6 +7,7 @@ import io.kvasir.bench.servers.Targets;
 import io.kvasir.bench.servers.Variant;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -148,21 +148,15 @@ public final class GrowthCommand implements Callable<Integer> {
 
     private void print(List<Growth.Step> steps) {
         if (load.json()) {
-            screen.out()
-                    .println(
-                            JsonItems.written(json -> {
-                                json.writeStartObject();
-                                json.writeArrayFieldStart("results");
-                                for (Growth.Step step : steps) {
-                                    json.writeStartObject();
-                                    json.writeNumberField("items", step.items());
-                                    json.writeNumberField("partitions", step.partitions());
-                                    Report.writeFields(json, step.result());
-                                    json.writeEndObject();
-                                }
-                                json.writeEndArray();
-                                json.writeEndObject();
-                            }));
+            Json results =
+                    Json.array(
+                            steps,
+                            step ->
+                                    Json.object()
+                                            .put("items", step.items())
+                                            .put("partitions", step.partitions())
+                                            .putAll(Report.json(step.result())));
+            screen.out().println(Json.object().put("results", results).text());
             return;
         }
         for (Growth.Step step : steps) {

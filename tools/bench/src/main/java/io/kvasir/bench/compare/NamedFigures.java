@@ -1,7 +1,8 @@
 package io.kvasir.bench.compare;
 
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.runtime.json.Json;
+import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
 
@@ -15,18 +16,6 @@ final class NamedFigures {
                     screen.out().printf(Locale.ROOT, "%-30s %,12.2f%n", name, value));
             return;
         }
-        screen.out()
-                .println(
-                        JsonItems.written(out -> {
-                            out.writeStartObject();
-                            out.writeArrayFieldStart("results");
-                            out.writeStartObject();
-                            for (var figure : named.entrySet()) {
-                                out.writeNumberField(figure.getKey(), figure.getValue());
-                            }
-                            out.writeEndObject();
-                            out.writeEndArray();
-                            out.writeEndObject();
-                        }));
+        screen.out().println(Json.object().put("results", List.of(named)).text());
     }
 }

@@ -1,6 +1,5 @@
 package io.kvasir.bench.compare;
 
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +20,7 @@ public final class OutputOptions {
             throws IOException {
         ResultTable table = new ResultTable(results, baseline);
         if (json) {
-            screen.out().println(JsonItems.written(out -> Report.write(out, table)));
+            screen.out().println(Report.json(table).text());
         } else {
             results.forEach(result -> screen.out().println(Report.line(result)));
             screen.out().println();

@@ -1,11 +1,11 @@
 package io.kvasir.bench.compare;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.bench.compare.Result.FirstMinute;
 import io.kvasir.bench.load.WarmUp;
 import io.kvasir.bench.load.Window;
 import io.kvasir.bench.workload.Workload;
-import java.io.IOException;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,99 +22,66 @@ final class Report {
 
     private Report() {}
 
-    static void write(JsonGenerator json, ResultTable table) throws IOException {
-        json.writeStartObject();
-        json.writeArrayFieldStart("results");
-        for (Result result : table.results()) {
-            write(json, table, result);
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+    static Json json(ResultTable table) {
+        return Json.object()
+                .put("results", Json.array(table.results(), result -> json(table, result)));
     }
 
-    private static void write(JsonGenerator json, ResultTable table, Result result)
-            throws IOException {
-        json.writeStartObject();
-        writeFields(json, result);
-        if (result.partitions() > 0) {
-            json.writeNumberField("partitions", result.partitions());
-        }
-        writeRatio(json, "baseline_ratio", table.baselineRatio(result, result.total()));
-        writeRatio(json, "uncontended_ratio", table.uncontendedRatio(result));
-        if (result.firstMinute().isPresent()) {
-            FirstMinute first = result.firstMinute().get();
-            json.writeObjectFieldStart("first_minute");
-            json.writeBooleanField("cold_start", first.isColdStart());
-            writeFigures(json, first.window());
-            writeRatio(json, "baseline_ratio", table.baselineRatio(result, first.window()));
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+    private static Json json(ResultTable table, Result result) {
+        Optional<Double> baseline = table.baselineRatio(result, result.total());
+        return json(result)
+                .putIf(result.partitions() > 0, "partitions", result.partitions())
+                .putIfPresent("baseline_ratio", baseline.map(Report::rounded))
+                .putIfPresent(
+                        "uncontended_ratio", table.uncontendedRatio(result).map(Report::rounded))
+                .putIfPresent(
+                        "first_minute",
+                        result.firstMinute().map(first -> json(table, result, first)));
     }
 
-    private static void writeRatio(JsonGenerator json, String name, Optional<Double> ratio)
-            throws IOException {
-        if (ratio.isPresent()) {
-            json.writeNumberField(name, rounded(ratio.get()));
-        }
+    private static Json json(ResultTable table, Result result, FirstMinute first) {
+        Optional<Double> baseline = table.baselineRatio(result, first.window());
+        return Json.object()
+                .put("cold_start", first.isColdStart())
+                .putAll(figures(first.window()))
+                .putIfPresent("baseline_ratio", baseline.map(Report::rounded));
     }
 
-    static void writeFields(JsonGenerator json, Result result) throws IOException {
-        json.writeStringField("target", result.target());
-        json.writeStringField("workload", result.workload().word());
-        json.writeNumberField("concurrency", result.concurrency());
-        writeFigures(json, result.total());
-        if (!result.lastError().isEmpty()) {
-            json.writeStringField("last_error", result.lastError());
-        }
-        write(json, result.warmUp());
-        writeRounds(json, result);
+    static JsonObject json(Result result) {
+        WarmUp.Result warmUp = result.warmUp();
+        return Json.object()
+                .put("target", result.target())
+                .put("workload", result.workload().word())
+                .put("concurrency", result.concurrency())
+                .putAll(figures(result.total()))
+                .putUnlessEmpty("last_error", result.lastError())
+                .put("warm_up_steady", warmUp.isSteady())
+                .put("warm_up_ops_per_s", Json.array(warmUp.perSecond(), Report::rounded))
+                .put(
+                        "warm_up_ops_per_server_cpu_s",
+                        Json.array(warmUp.perServerCpuSecond(), Report::rounded))
+                .put("rounds", Json.array(result.rounds(), Report::rates));
     }
 
-    private static void writeFigures(JsonGenerator json, Window total) throws IOException {
-        json.writeNumberField("ops_per_s", rounded(total.operationsPerSecond()));
-        json.writeNumberField(
-                "ops_per_server_cpu_s", rounded(total.operationsPerServerCpuSecond()));
-        json.writeNumberField("p50_ms", total.percentileMillis(P50));
-        json.writeNumberField("p99_ms", total.percentileMillis(P99));
-        json.writeNumberField("p999_ms", total.percentileMillis(P999));
-        json.writeNumberField("max_ms", total.percentileMillis(HUNDRED));
-        json.writeNumberField("errors", total.errors());
-        json.writeNumberField("cancelled_percent", rounded(total.cancelledPercent()));
-
-        json.writeNumberField("operations", total.operations());
-        json.writeNumberField("measured_s", rounded(total.time().toNanos() / NANOS_PER_SECOND));
-        json.writeNumberField(
-                "server_cpu_s", rounded(total.serverCpu().toNanos() / NANOS_PER_SECOND));
-        json.writeNumberField("server_cpu_us_per_op", rounded(cpuMicros(total)));
-        json.writeNumberField("jit_cpu_percent", rounded(total.compilerPercent()));
+    private static JsonObject figures(Window total) {
+        return rates(total)
+                .put("p50_ms", total.percentileMillis(P50))
+                .put("p99_ms", total.percentileMillis(P99))
+                .put("p999_ms", total.percentileMillis(P999))
+                .put("max_ms", total.percentileMillis(HUNDRED))
+                .put("errors", total.errors())
+                .put("cancelled_percent", rounded(total.cancelledPercent()))
+                .put("operations", total.operations())
+                .put("measured_s", rounded(total.time().toNanos() / NANOS_PER_SECOND))
+                .put("server_cpu_s", rounded(total.serverCpu().toNanos() / NANOS_PER_SECOND))
+                .put("server_cpu_us_per_op", rounded(cpuMicros(total)))
+                .put("jit_cpu_percent", rounded(total.compilerPercent()));
     }
 
-    private static void writeRounds(JsonGenerator json, Result result) throws IOException {
-        json.writeArrayFieldStart("rounds");
-        for (Window round : result.rounds()) {
-            json.writeStartObject();
-            json.writeNumberField("ops_per_s", rounded(round.operationsPerSecond()));
-            json.writeNumberField(
-                    "ops_per_server_cpu_s", rounded(round.operationsPerServerCpuSecond()));
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-    }
-
-    private static void write(JsonGenerator json, WarmUp.Result warmUp) throws IOException {
-        json.writeBooleanField("warm_up_steady", warmUp.isSteady());
-        write(json, "warm_up_ops_per_s", warmUp.perSecond());
-        write(json, "warm_up_ops_per_server_cpu_s", warmUp.perServerCpuSecond());
-    }
-
-    private static void write(JsonGenerator json, String name, List<Double> values)
-            throws IOException {
-        json.writeArrayFieldStart(name);
-        for (double value : values) {
-            json.writeNumber(rounded(value));
-        }
-        json.writeEndArray();
+    private static JsonObject rates(Window window) {
+        return Json.object()
+                .put("ops_per_s", rounded(window.operationsPerSecond()))
+                .put("ops_per_server_cpu_s", rounded(window.operationsPerServerCpuSecond()));
     }
 
     /// Formats all rounds and the preceding warm-up.

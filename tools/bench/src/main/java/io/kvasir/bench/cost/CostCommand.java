@@ -1,8 +1,8 @@
 package io.kvasir.bench.cost;
 
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.local.FolderContent;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -96,20 +96,6 @@ public final class CostCommand implements Callable<Integer> {
                     figures.forEach((name, value) -> screen.out().println(name + ": " + value)));
             return;
         }
-        screen.out()
-                .println(
-                        JsonItems.written(writer -> {
-                            writer.writeStartObject();
-                            writer.writeArrayFieldStart("results");
-                            for (Map<String, Object> figures : results) {
-                                writer.writeStartObject();
-                                for (var figure : figures.entrySet()) {
-                                    writer.writeObjectField(figure.getKey(), figure.getValue());
-                                }
-                                writer.writeEndObject();
-                            }
-                            writer.writeEndArray();
-                            writer.writeEndObject();
-                        }));
+        screen.out().println(Json.object().put("results", results).text());
     }
 }
