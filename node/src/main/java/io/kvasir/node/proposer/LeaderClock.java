@@ -36,6 +36,10 @@ public final class LeaderClock {
         begin = null;
     }
 
+    public Timers timers() {
+        return clock.timers();
+    }
+
     public long nowMs() {
         Begin since = begin;
         return since == null

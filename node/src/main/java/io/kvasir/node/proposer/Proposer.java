@@ -28,6 +28,7 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.log.Burst;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -70,8 +71,7 @@ public final class Proposer {
 
     private static final int LOG_OVERHEAD_BYTES = 4096;
     private static final int ROUNDS_PER_TURN_MAX = 8;
-    private static final Executor LOCK_TIMER =
-            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Duration LOCK_TIMER = Duration.ofMillis(50);
 
     private final ReplicatedLog log;
     private final LedPartition partition;
@@ -295,10 +295,13 @@ public final class Proposer {
     private void startLockTimer() {
         if (!lockTimerRuns && !lockQueue.isEmpty()) {
             lockTimerRuns = true;
-            LOCK_TIMER.execute(() -> {
-                events.add(new Event.LockTimer());
-                schedule();
-            });
+            clock.timers()
+                    .schedule(
+                            LOCK_TIMER,
+                            () -> {
+                                events.add(new Event.LockTimer());
+                                schedule();
+                            });
         }
     }
 

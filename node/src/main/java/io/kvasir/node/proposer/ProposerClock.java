@@ -14,7 +14,17 @@ public record ProposerClock(
         LongSupplier nanos,
         LongSupplier wallMillis,
         LongSupplier expirySeconds,
-        BooleanSupplier isSet) {
+        BooleanSupplier isSet,
+        Timers timers) {
+    /// Creates a clock with the system's timers.
+    public ProposerClock(
+            LongSupplier nanos,
+            LongSupplier wallMillis,
+            LongSupplier expirySeconds,
+            BooleanSupplier isSet) {
+        this(nanos, wallMillis, expirySeconds, isSet, Timers.SYSTEM);
+    }
+
     /// Creates a clock that is set from the start.
     public ProposerClock(LongSupplier nanos, LongSupplier wallMillis, LongSupplier expirySeconds) {
         this(nanos, wallMillis, expirySeconds, () -> true);

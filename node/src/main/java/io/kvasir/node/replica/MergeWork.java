@@ -19,6 +19,7 @@ import io.kvasir.node.store.StoreException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -303,7 +304,12 @@ public final class MergeWork {
         private void log(SystemCommand command) {
             try {
                 boolean done =
-                        left.proposer().submit(command).get(ENTRY_SECONDS_MAX, TimeUnit.SECONDS);
+                        left.proposer()
+                                .clock()
+                                .timers()
+                                .await(
+                                        left.proposer().submit(command),
+                                        Duration.ofSeconds(ENTRY_SECONDS_MAX));
                 if (!done) {
                     throw new MergeInterruptedException(
                             "it no longer leads, or an entry took no effect");

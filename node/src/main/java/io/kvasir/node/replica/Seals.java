@@ -2,9 +2,9 @@ package io.kvasir.node.replica;
 
 import io.kvasir.node.partition.split.Merges;
 import io.kvasir.node.proposer.SystemCommand;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// The sealing of a partition before it is merged into its left neighbour.
@@ -21,12 +21,14 @@ public final class Seals {
         if (isSealed(right, request)) {
             return true;
         }
+        SystemCommand seal =
+                SystemCommand.fence((state, nowMs, view) ->
+                        Merges.seal(state, request.epoch(), request.seal()));
         try {
             right.proposer()
-                    .submit(
-                            SystemCommand.fence((state, nowMs, view) ->
-                                    Merges.seal(state, request.epoch(), request.seal())))
-                    .get(ENTRY_SECONDS_MAX, TimeUnit.SECONDS);
+                    .clock()
+                    .timers()
+                    .await(right.proposer().submit(seal), Duration.ofSeconds(ENTRY_SECONDS_MAX));
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {

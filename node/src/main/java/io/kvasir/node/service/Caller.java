@@ -5,6 +5,7 @@ import io.grpc.Deadline;
 import io.kvasir.node.proposer.LockWait;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The deadline and network thread of a request.
@@ -12,24 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// @param deadline null if the caller set none
 /// @param thread received the request and sends the response, so building the response there avoids
 ///   a thread wake-up; must not block
-record Caller(@Nullable Deadline deadline, Executor thread) {
+/// @param nanos the proposers' monotonic clock
+record Caller(@Nullable Deadline deadline, Executor thread, LongSupplier nanos) {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /// Must be called on the thread that received the request.
-    static Caller current(Executor thread) {
-        return new Caller(Context.current().getDeadline(), thread);
+    static Caller current(Executor thread, LongSupplier nanos) {
+        return new Caller(Context.current().getDeadline(), thread, nanos);
     }
 
     /// The deadline on the monotonic clock, after which a proposer drops operations that it has not
     /// started. Every accepted operation gets a response, at the latest when the log times out its
     /// entry, so a timer per write would not help a caller that is still waiting.
     long deadlineNanos() {
-        return System.nanoTime() + timeLeftNanos();
+        return nanos.getAsLong() + timeLeftNanos();
     }
 
     /// @param listener runs when the request begins to wait for a lock
     LockWait lockWait(Runnable listener) {
-        return LockWait.within(System.nanoTime(), timeLeftNanos(), listener);
+        return LockWait.within(nanos.getAsLong(), timeLeftNanos(), listener);
     }
 
     long timeLeftNanos() {

@@ -113,6 +113,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final ReadAhead ahead;
     private final RequestMetrics metrics;
     private final ResponseMemory unsent;
+    private final LongSupplier nanos;
     private final Supplier<Executor> here;
 
     /// @param stalenessMax the default staleness bound of eventually consistent reads
@@ -120,7 +121,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     ///   elected
     /// @param answers the memory limit for large unsent responses
     /// @param indexes the barrier for strongly consistent reads of global indexes
-    /// @param nanos the monotonic clock by which replicas measure staleness
+    /// @param nanos the monotonic clock by which replicas measure staleness and deadlines
     /// @param here returns an executor for the calling thread
     public StorageService(
             Replicas replicas,
@@ -151,6 +152,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.ahead = new ReadAhead(reads);
         this.metrics = metrics;
         this.unsent = new ResponseMemory(answers);
+        this.nanos = nanos;
         this.here = here;
     }
 
@@ -168,7 +170,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     @Override
     public void write(WriteRequest request, StreamObserver<WriteResponse> observer) {
-        write(request, observer, Caller.current(here.get()));
+        write(request, observer, Caller.current(here.get(), nanos));
     }
 
     private void write(
@@ -194,7 +196,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             return;
         }
         WriteManyResponder answers = new WriteManyResponder(count, observer);
-        Caller caller = Caller.current(Burst.passingOn(here.get()));
+        Caller caller = Caller.current(Burst.passingOn(here.get()), nanos);
         Burst.run(() -> {
             for (int i = 0; i < count; i++) {
                 WriteRequest each = request.getRequests(i);
@@ -371,7 +373,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     private <T> CompletableFuture<T> begin(Function<Caller, CompletableFuture<T>> work) {
         try {
-            return work.apply(Caller.current(here.get()));
+            return work.apply(Caller.current(here.get(), nanos));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

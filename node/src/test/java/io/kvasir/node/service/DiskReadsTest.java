@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class DiskReadsTest {
     private static final int BUSY = 1;
     private static final int QUIET = 2;
-    private static final Caller NO_DEADLINE = new Caller(null, Runnable::run);
+    private static final Caller NO_DEADLINE = new Caller(null, Runnable::run, System::nanoTime);
 
     private final Queue<Runnable> pool = new ArrayDeque<>();
     private final DiskReads reads = new DiskReads(pool::add);
@@ -46,7 +46,8 @@ class DiskReadsTest {
 
     @Test
     void dropsExpiredReadWithoutUsingTheDisk() {
-        Caller late = new Caller(Deadline.after(-1, TimeUnit.SECONDS), Runnable::run);
+        Caller late =
+                new Caller(Deadline.after(-1, TimeUnit.SECONDS), Runnable::run, System::nanoTime);
 
         CompletableFuture<Boolean> read = read(BUSY, 1, late);
         pool.forEach(Runnable::run);

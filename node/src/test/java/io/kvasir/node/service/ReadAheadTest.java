@@ -6,6 +6,11 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.node.store.StoreException;
 import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreReader.Direction;
+import io.kvasir.node.store.StoreReader.Lookup;
+import io.kvasir.node.store.StoreReader.ScanEnd;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.node.store.StoreReader.Visitor;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.KeysRead;
 import java.util.Set;
@@ -23,7 +28,7 @@ class ReadAheadTest {
                     .addKeys(ItemCodec.toWire(Bytes.utf8("b")))
                     .build();
 
-    private static final Caller CALLER = new Caller(null, Runnable::run);
+    private static final Caller CALLER = new Caller(null, Runnable::run, System::nanoTime);
 
     private final DiskReads reads = new DiskReads(1);
     private final ReadAhead ahead = new ReadAhead(reads);
