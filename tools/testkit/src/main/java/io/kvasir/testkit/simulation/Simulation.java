@@ -3,13 +3,18 @@ package io.kvasir.testkit.simulation;
 import io.kvasir.testkit.Seed;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// A deterministic discrete-event simulator. Events run one at a time, ordered by time and then by
 /// scheduling order. The same seed produces the same run, which `traceHash` can verify.
@@ -23,6 +28,10 @@ public final class Simulation {
     private final VirtualClock clock = new VirtualClock();
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final ArrayDeque<String> trace = new ArrayDeque<>();
+    private final Map<String, Integer> counts = new HashMap<>();
+    private final SequencedSet<SimulatedThread> threads = new LinkedHashSet<>();
+    private @Nullable SimulatedThread current;
+    private boolean stopping;
     private long scheduled;
     private long ran;
     private long traceHash;
@@ -105,6 +114,65 @@ public final class Simulation {
                                 }));
     }
 
+    /// Runs blocking code on a thread of its own, starting with the next event. It must block only
+    /// in [#block], during which other events run. The run fails if it throws.
+    public void startThread(Runnable work) {
+        scheduleNanos(
+                0,
+                () -> {
+                    SimulatedThread thread = new SimulatedThread(work);
+                    threads.add(thread);
+                    resume(thread);
+                });
+    }
+
+    private void resume(SimulatedThread thread) {
+        current = thread;
+        try {
+            thread.resume();
+        } finally {
+            current = null;
+            if (thread.isDone()) {
+                threads.remove(thread);
+            }
+        }
+    }
+
+    /// Suspends a thread of [#startThread] until the future completes or the timeout passes.
+    ///
+    /// @return whether the future is complete
+    /// @throws InterruptedException after [#stopThreads]
+    public boolean block(CompletableFuture<?> future, Duration timeout)
+            throws InterruptedException {
+        SimulatedThread thread = current;
+        if (thread == null) {
+            throw new IllegalStateException("only a simulated thread may block");
+        }
+        if (!stopping) {
+            CompletableFuture<Boolean> over = new CompletableFuture<>();
+            schedule(timeout, () -> over.complete(false));
+            var _ = future.whenComplete((_, _) -> over.complete(true));
+            when(
+                    over,
+                    _ -> {
+                        if (!thread.isDone()) {
+                            resume(thread);
+                        }
+                    });
+            thread.suspend();
+        }
+        if (stopping) {
+            throw new InterruptedException("the simulation has ended");
+        }
+        return future.isDone();
+    }
+
+    /// Interrupts the blocked threads, which would otherwise keep the simulation in memory.
+    public void stopThreads() {
+        stopping = true;
+        List.copyOf(threads).forEach(this::resume);
+    }
+
     /// Runs the next event. Returns false if there is none.
     public boolean step() {
         Event next = events.poll();
@@ -163,6 +231,16 @@ public final class Simulation {
             trace.removeFirst();
         }
         trace.addLast(stamped);
+    }
+
+    /// Traces an event and counts it, so that a test can check that a run covers it.
+    public void count(String event) {
+        trace(event);
+        counts.merge(event, 1, Integer::sum);
+    }
+
+    public int countOf(String event) {
+        return counts.getOrDefault(event, 0);
     }
 
     /// Returns a hash that is equal for runs with identical traces.
