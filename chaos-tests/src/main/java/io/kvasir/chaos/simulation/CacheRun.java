@@ -1,6 +1,9 @@
 package io.kvasir.chaos.simulation;
 
 import io.kvasir.chaos.simulation.SimulatedCache.Found;
+import io.kvasir.chaos.simulation.cluster.ClusterScenario;
+import io.kvasir.chaos.simulation.cluster.FaultPlan;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.chaos.workload.CacheHistory;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
@@ -17,7 +20,6 @@ import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.partition.command.WriteOutcome;
-import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.ExpressionCache;
 import io.kvasir.routing.cache.KeyConditions;
 import io.kvasir.routing.cache.ReplyCache;
@@ -27,6 +29,7 @@ import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.history.Result;
 import io.kvasir.testkit.history.Stamp;
+import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A simulation of caches of items and of query pages. A writer bypasses them while partitions
 /// split and merge, leaders change and responses are reordered. No hit may miss a write older than
-/// its stated age, and at rest every hit must equal a strong read. Deterministic for a given seed.
-public final class CacheRun extends ClusterRun {
+/// its stated age, and at rest every hit must equal a strong read.
+final class CacheRun extends ClusterScenario {
     static final Table TABLE =
             new Table(
                     new TableName("cached"),
@@ -56,13 +59,11 @@ public final class CacheRun extends ClusterRun {
     private static final int ITEMS_EACH = 3;
     private static final int CACHES = 2;
     private static final int CHILDREN_MAX = 6;
-    private static final int ROUNDS = 2;
-    private static final int STEPS = 6;
+    private static final int STEPS = 12;
     private static final int STEP_MS_MAX = 800;
     private static final int DELETE_ONE_IN = 6;
     private static final Duration WRITE_PAUSE_MAX = Duration.ofMillis(150);
     private static final Duration READ_PAUSE_MAX = Duration.ofMillis(20);
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /// An item, or without a sort key a whole collection.
     record Target(String pk, Optional<String> sk) {
@@ -102,7 +103,6 @@ public final class CacheRun extends ClusterRun {
         }
     }
 
-    private final SimulatedMerges merges;
     private final CacheHistory history = new CacheHistory();
     private final List<SimulatedCache> caches = new ArrayList<>();
     private final List<Target> items = new ArrayList<>();
@@ -110,14 +110,10 @@ public final class CacheRun extends ClusterRun {
     private final List<String> unequal = new ArrayList<>();
     private int compared;
     private int writes;
-    private boolean writing;
 
-    public CacheRun(Seed seed) {
-        super(
-                new SimulatedNodes(seed, PartitionRun.ROUGH, true, "a", "b", "c"),
-                seed.random("caches"),
-                CHILDREN_MAX);
-        merges = new SimulatedMerges(nodes);
+    CacheRun(Seed seed) {
+        super(new SimulatedNodes(new Simulation(seed)), "caches", CHILDREN_MAX);
+
         for (int collection = 0; collection < COLLECTIONS; collection++) {
             targets.add(new Target("c" + collection, Optional.empty()));
             for (int item = 0; item < ITEMS_EACH; item++) {
@@ -127,47 +123,63 @@ public final class CacheRun extends ClusterRun {
         targets.addAll(items);
     }
 
-    /// Runs the simulation and checks the staleness of all hits. Call only once.
-    public Verdict play() {
-        every(Duration.ofSeconds(1), merges::settle);
+    @Override
+    protected FaultPlan faults() {
+        return new FaultPlan(nodes.names, 1, STEPS)
+                .add(3, _ -> controlPlane.split(pick(items).range().start()))
+                .add(3, _ -> controlPlane.merge())
+                .add(1, this::crashOrRestart)
+                .add(1, nodes.cluster::isolate)
+                .add(2, this::elect)
+                .add(2, _ -> heal());
+    }
+
+    @Override
+    protected void start() {
+        every(Duration.ofSeconds(1), controlPlane::abortMerges);
         for (int i = 0; i < CACHES; i++) {
             SimulatedCache cache = new SimulatedCache(i, nodes);
             caches.add(cache);
             repeat(READ_PAUSE_MAX, () -> true, () -> read(cache, pick(targets)));
         }
-        writing = true;
-        repeat(WRITE_PAUSE_MAX, () -> writing, this::write);
-        for (int i = 0; i < ROUNDS * STEPS; i++) {
-            disturb();
-            nodes.simulation.runFor(Duration.ofMillis(random.nextInt(STEP_MS_MAX)));
-        }
-        writing = false;
-        recover();
-        nodes.simulation.runFor(TIMEOUT);
-        await(merges::isWhole, "the partitions do not cover all keys");
-        caches.forEach(cache -> targets.forEach(target -> compare(cache, target)));
-        return history.check(CHECKED);
+        repeat(WRITE_PAUSE_MAX, this::isFaulty, this::write);
     }
 
-    /// Whether the hits at rest equalled strong reads. Call after `play`.
-    public Verdict atRest() {
-        return unequal.isEmpty()
-                ? new Verdict.Holds(compared)
-                : new Verdict.Violated("at rest, a hit differs from a strong read", unequal);
+    @Override
+    protected void afterFault(int step) {
+        pause(STEP_MS_MAX);
+    }
+
+    @Override
+    protected void settle() {
+        simulation.runFor(TIMEOUT);
+        awaitAllKeysServed();
+    }
+
+    @Override
+    protected void check(Map<String, Verdict> verdicts) {
+        caches.forEach(cache -> targets.forEach(target -> compare(cache, target)));
+        verdicts.put("staleness-bound", history.check(CHECKED));
+        verdicts.put(
+                "cache-equality",
+                unequal.isEmpty()
+                        ? new Verdict.Holds(compared)
+                        : new Verdict.Violated(
+                                "at rest, a hit differs from a strong read", unequal));
     }
 
     private void compare(SimulatedCache cache, Target target) {
         List<Found> strong = new ArrayList<>();
-        long before = nodes.simulation.nanoTime();
+        long before = simulation.nanoTime();
         cache.readStrongly(target.range(), new TreeMap<>(), strong::add);
         await(() -> !strong.isEmpty(), "a strong read did not complete");
         // A write with an unknown outcome may have been applied just before the strong read.
-        long read = nodes.simulation.nanoTime();
-        while (nodes.simulation.nanoTime() - before < SimulatedNodes.SOON.toNanos()) {
+        long read = simulation.nanoTime();
+        while (simulation.nanoTime() - before < SimulatedNodes.SOON.toNanos()) {
             Optional<Hit<Found>> hit =
                     read(cache, target)
                             .filter(each ->
-                                    nodes.simulation.nanoTime()
+                                    simulation.nanoTime()
                                                     - Duration.ofMillis(each.ageMillis()).toNanos()
                                             > read);
             if (hit.isPresent()) {
@@ -182,39 +194,19 @@ public final class CacheRun extends ClusterRun {
                 }
                 return;
             }
-            nodes.simulation.runFor(READ_PAUSE_MAX);
+            simulation.runFor(READ_PAUSE_MAX);
         }
         throw new AssertionError("the cache does not serve " + target + " after recovery");
     }
 
     private Optional<Hit<Found>> read(SimulatedCache cache, Target target) {
-        long now = nodes.simulation.nanoTime();
+        long now = simulation.nanoTime();
         Optional<Hit<Found>> hit = cache.read(target);
         hit.ifPresent(each -> {
-            nodes.simulation.trace(target + " " + each);
+            simulation.trace(target + " " + each);
             history.hit(CHECKED, target.names(), each.value().values(), now, now, each.ageMillis());
         });
         return hit;
-    }
-
-    private void disturb() {
-        String node = randomNode();
-        switch (random.nextInt(12)) {
-            case 0, 1, 2 -> {
-                merges.note();
-                split(pick(items).range().start());
-            }
-            case 3, 4, 5 -> merges.begin(random);
-            case 6 -> crashOrRestart(node);
-            case 7 -> nodes.cluster.isolate(node);
-            case 8, 9 -> elect(node);
-            default -> recover();
-        }
-    }
-
-    @Override
-    List<Replica> serving() {
-        return merges.serving();
     }
 
     private Target pick(List<Target> from) {
@@ -232,27 +224,14 @@ public final class CacheRun extends ClusterRun {
                         : put(
                                 Item.of("name", AttributeValue.of(name))
                                         .with("value", AttributeValue.of(value)));
-        long invoked = nodes.simulation.nanoTime();
-        leader(key)
-                .ifPresent(replica -> {
-                    CompletableFuture<Result> result = new CompletableFuture<>();
-                    var _ =
-                            result.thenAccept(ended ->
-                                    history.write(
-                                            name,
-                                            value,
-                                            invoked,
-                                            nodes.simulation.nanoTime(),
-                                            ended));
-                    nodes.simulation.schedule(
-                            TIMEOUT, () -> result.complete(new Result.Unknown("no response")));
-                    nodes.simulation.when(
-                            replica.proposer()
-                                    .submit(
-                                            List.of(plainWrite(key, change)),
-                                            invoked + TIMEOUT.toNanos()),
-                            reply -> result.complete(result(reply.outcomes().getFirst())));
-                });
+        long invoked = simulation.nanoTime();
+        CompletableFuture<Result> result = new CompletableFuture<>();
+        if (submit(plainWrite(key, change), outcome -> result.complete(result(outcome)))) {
+            simulation.schedule(TIMEOUT, () -> result.complete(new Result.Unknown("no response")));
+            var _ =
+                    result.thenAccept(ended ->
+                            history.write(name, value, invoked, simulation.nanoTime(), ended));
+        }
     }
 
     private static Result result(WriteOutcome outcome) {

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.cluster.RunResult;
 import io.kvasir.control.health.NodeCapacity;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.Observed;
@@ -27,7 +28,7 @@ import java.util.random.RandomGenerator;
 /// A simulation of cluster time. Heartbeats and their responses are delayed, the control plane's
 /// leader changes, and one clock of three may be wrong. On nodes with correct clocks, a later write
 /// must not get an earlier timestamp. Deterministic for a given seed.
-public final class ClockRun {
+final class ClockRun {
     private static final Duration LENGTH = Duration.ofMinutes(2);
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
@@ -50,31 +51,30 @@ public final class ClockRun {
     private long latestMs;
     private long checked;
 
-    public ClockRun(Seed seed) {
+    ClockRun(Seed seed) {
         simulation = new Simulation(seed);
         random = simulation.random("clocks");
         distanceNanos = random.nextBoolean() ? 0 : upTo(DISTANCE_MAX);
     }
 
     /// Runs the simulation. Call only once.
-    public Verdict play() {
+    RunResult run() {
         join("a", 0);
         if (random.nextInt(3) > 0) {
             join("b", 0);
             join("c", random.nextBoolean() ? 0 : random.nextInt(-WRONG_MS_MAX, WRONG_MS_MAX));
         }
         simulation.runFor(LENGTH);
+        return RunResult.of(verdict(), "timestamp-order", simulation.traceHash());
+    }
+
+    private Verdict verdict() {
         if (!setBacks.isEmpty()) {
             return new Verdict.Violated("a later write got an earlier timestamp", setBacks);
         }
         return checked == 0
                 ? new Verdict.Undecided("no node got the cluster time")
                 : new Verdict.Holds(checked);
-    }
-
-    /// A hash of all timestamps in order; equal for identical runs.
-    public long traceHash() {
-        return simulation.traceHash();
     }
 
     private void join(String name, long offsetMs) {

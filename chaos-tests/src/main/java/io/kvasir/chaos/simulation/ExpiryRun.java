@@ -1,5 +1,9 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.cluster.ClusterScenario;
+import io.kvasir.chaos.simulation.cluster.FaultPlan;
+import io.kvasir.chaos.simulation.cluster.SimulatedControlPlane;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -16,8 +20,6 @@ import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.Space;
-import io.kvasir.node.store.StoreReader.Direction;
-import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.replication.FenceResult;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.ExpiryTimes;
@@ -37,8 +39,7 @@ import java.util.function.Function;
 /// A simulation of two tables with TTL. Items are repeatedly written with past and future
 /// expiration times, while the partition splits, nodes crash and the network is partitioned. One
 /// node's clock is a day ahead, which must neither delete items early nor advance versions.
-/// Deterministic for a given seed.
-public final class ExpiryRun extends ClusterRun {
+final class ExpiryRun extends ClusterScenario {
     /// Their order as keys differs from their order as signed numbers.
     private static final List<KeyspaceId> TABLES =
             List.of(KeyspaceId.ofCounter(1), KeyspaceId.ofCounter(2));
@@ -48,28 +49,25 @@ public final class ExpiryRun extends ClusterRun {
     private static final Duration AHEAD = Duration.ofDays(1);
     private static final Duration SWEEPS = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Duration.ofMillis(100);
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int KEYS = 300;
-    private static final int LIFE_SECONDS_MAX = 40;
+    private static final int TTL_SECONDS_MAX = 40;
     private static final int STEPS = 40;
     private static final int STEP_MS_MAX = 2_000;
     private static final long VERSION_OFF_MS_MAX = 1_000;
     private static final int CHILDREN_MAX = 3;
 
-    private final boolean heedsControlPlane;
+    private final boolean usesClusterTime;
     private final Map<String, ClusterClock> clocks;
     private final List<Written> written = new ArrayList<>();
     private final List<Seen> seen = new ArrayList<>();
     private final List<String> misdated = new ArrayList<>();
-    private boolean stopped;
 
-    public ExpiryRun(Seed seed) {
+    ExpiryRun(Seed seed) {
         this(seed, true);
     }
 
-    /// @param heedsControlPlane if false, nodes trust their own clocks, which the checker must
-    ///   detect
-    ExpiryRun(Seed seed, boolean heedsControlPlane) {
+    /// @param usesClusterTime if false, nodes trust their own clocks, which the checker must detect
+    ExpiryRun(Seed seed, boolean usesClusterTime) {
         Simulation simulation = new Simulation(seed);
         Map<String, ClusterClock> clocks = new TreeMap<>();
         for (String name : List.of("a", "b", "c")) {
@@ -79,7 +77,7 @@ public final class ExpiryRun extends ClusterRun {
                     new ClusterClock(
                             simulation::nanoTime,
                             () -> simulation.clock().instant().toEpochMilli() + aheadMs,
-                            heedsControlPlane));
+                            usesClusterTime));
         }
         Function<String, ProposerClock> proposerClocks =
                 name -> {
@@ -87,58 +85,76 @@ public final class ExpiryRun extends ClusterRun {
                     return new ProposerClock(
                             simulation::nanoTime, clock::millis, clock::expirySeconds);
                 };
-        super(
-                new SimulatedNodes(
-                        simulation, PartitionRun.ROUGH, true, proposerClocks, "a", "b", "c"),
-                seed.random("expiry"),
-                CHILDREN_MAX);
+        super(new SimulatedNodes(simulation, proposerClocks), "expiry", CHILDREN_MAX);
         this.clocks = clocks;
-        this.heedsControlPlane = heedsControlPlane;
+        this.usesClusterTime = usesClusterTime;
     }
 
-    /// Runs the simulation. Call only once.
-    public Verdict play() {
-        hearControlPlane();
+    @Override
+    protected FaultPlan faults() {
+        return new FaultPlan(nodes.names, 1, STEPS)
+                .add(2, _ -> controlPlane.split(key(random.nextInt(KEYS))))
+                .add(1, this::crashOrRestart)
+                .add(1, nodes.cluster::isolate)
+                .add(3, this::elect)
+                .add(3, _ -> nodes.cluster.heal());
+    }
+
+    @Override
+    protected void start() {
+        receiveClusterTime();
         every(SWEEPS, this::sweep);
-        every(SWEEPS, this::order);
-        startWrites();
-        for (int i = 0; i < STEPS; i++) {
-            disturb();
-            nodes.simulation.runFor(Duration.ofMillis(random.nextInt(STEP_MS_MAX)));
-            look();
-        }
-        stopped = true;
-        recover();
-        nodes.simulation.runFor(
-                TIMEOUT.plusSeconds(LIFE_SECONDS_MAX).plus(ExpiryTimes.DELETED_WITHIN));
-        look();
-        nodes.simulation.runFor(TIMEOUT);
+        every(SWEEPS, this::assignRules);
+        repeat(PAUSE_MAX, this::isFaulty, this::write);
+    }
+
+    @Override
+    protected void afterFault(int step) {
+        pause(STEP_MS_MAX);
+        readAll();
+    }
+
+    @Override
+    protected void settle() {
+        simulation.runFor(TIMEOUT.plusSeconds(TTL_SECONDS_MAX).plus(ExpiryTimes.DELETED_WITHIN));
+        readAll();
+        simulation.runFor(TIMEOUT);
+    }
+
+    @Override
+    protected void check(Map<String, Verdict> verdicts) {
+        verdicts.put("expiry", verdict());
+        checkReplicas(verdicts);
+    }
+
+    private Verdict verdict() {
         if (!misdated.isEmpty()) {
             return new Verdict.Violated("versions are over a second off", misdated);
         }
-        return strays().map(Verdict.class::cast).orElseGet(() -> ExpiryTimes.check(written, seen));
+        List<String> strays = strays();
+        return strays.isEmpty()
+                ? ExpiryTimes.check(written, seen)
+                : new Verdict.Violated("TTL entries remain for items of other partitions", strays);
     }
 
     private long nowMs() {
-        return nodes.simulation.clock().instant().toEpochMilli();
+        return simulation.clock().instant().toEpochMilli();
     }
 
-    private void hearControlPlane() {
-        if (heedsControlPlane) {
-            clocks.values().forEach(clock -> clock.update(nowMs(), 0, nodes.simulation.nanoTime()));
+    private void receiveClusterTime() {
+        if (usesClusterTime) {
+            clocks.values().forEach(clock -> clock.update(nowMs(), 0, simulation.nanoTime()));
         }
     }
 
     private void sweep() {
-        hearControlPlane();
-        for (String name : nodes.names) {
-            nodes.held(name).ifPresent(Replicas::sweepExpired);
-            nodes.held(name).ifPresent(Replicas::sweepStrays);
-        }
+        receiveClusterTime();
+        nodes.onEachNode(Replicas::sweepExpired);
+        nodes.onEachNode(Replicas::sweepStrays);
     }
 
     /// Applies the control plane's assignments, as a node does.
-    private void order() {
+    private void assignRules() {
         TableRules rules =
                 new TableRules(
                         1,
@@ -146,18 +162,7 @@ public final class ExpiryRun extends ClusterRun {
         for (Replica leader : nodes.leaders()) {
             TABLES.stream()
                     .filter(table -> leader.state().tables().rules(table).isEmpty())
-                    .forEach(table -> proposeRules(leader, table, rules));
-        }
-    }
-
-    private void disturb() {
-        String node = randomNode();
-        switch (random.nextInt(10)) {
-            case 0, 1 -> split(key(random.nextInt(KEYS)));
-            case 2 -> crashOrRestart(node);
-            case 3 -> nodes.cluster.isolate(node);
-            case 4, 5, 6 -> elect(node);
-            default -> nodes.cluster.heal();
+                    .forEach(table -> SimulatedControlPlane.proposeRules(leader, table, rules));
         }
     }
 
@@ -166,28 +171,23 @@ public final class ExpiryRun extends ClusterRun {
                 TABLES.get(number % TABLES.size()), Bytes.utf8("item" + number), Bytes.EMPTY);
     }
 
-    private void startWrites() {
-        repeat(PAUSE_MAX, () -> !stopped, this::write);
-    }
-
     private void write() {
         int item = random.nextInt(KEYS);
-        Optional<Replica> leader = leader(key(item));
-        if (leader.isEmpty()) {
+        if (controlPlane.leader(key(item)).isEmpty()) {
             return;
         }
         // Some items have already expired when they are written.
-        long until = nowMs() / 1000 + random.nextInt(LIFE_SECONDS_MAX + 5) - 5;
+        long until = nowMs() / 1000 + random.nextInt(TTL_SECONDS_MAX + 5) - 5;
         long begunMs = nowMs();
         Written write = new Written(item, until, begunMs);
         written.add(write);
-        long deadline = nodes.simulation.nanoTime() + TIMEOUT.toNanos();
+
         WriteCommand command =
                 plainWrite(key(item), put(Item.of("until", AttributeValue.of(until))));
-        nodes.simulation.when(
-                leader.get().proposer().submit(List.of(command), deadline),
-                reply -> {
-                    if (reply.outcomes().getFirst() instanceof WriteOutcome.Done done) {
+        submit(
+                command,
+                outcome -> {
+                    if (outcome instanceof WriteOutcome.Done done) {
                         write.acknowledge(nowMs());
                         checkVersion(write, begunMs, done.version());
                     }
@@ -202,20 +202,20 @@ public final class ExpiryRun extends ClusterRun {
     }
 
     /// Reads all items with strong consistency.
-    private void look() {
+    private void readAll() {
         long begunMs = nowMs();
         for (Replica leader : nodes.leaders()) {
-            nodes.simulation.when(
+            simulation.when(
                     leader.log().readFence(),
                     fence -> {
                         if (fence instanceof FenceResult.Passed) {
-                            look(leader, begunMs);
+                            readAll(leader, begunMs);
                         }
                     });
         }
     }
 
-    private void look(Replica leader, long begunMs) {
+    private void readAll(Replica leader, long begunMs) {
         for (int item = 0; item < KEYS; item++) {
             Bytes key = key(item);
             if (leader.state().range().contains(key)) {
@@ -226,29 +226,15 @@ public final class ExpiryRun extends ClusterRun {
     }
 
     /// Finds TTL entries that a replica keeps for items it does not hold.
-    private Optional<Verdict.Violated> strays() {
+    private List<String> strays() {
         List<String> strays = new ArrayList<>();
         for (String name : nodes.names) {
             for (Replica replica : nodes.held(name).orElseThrow().all()) {
-                replica.store()
-                        .scan(
-                                Space.EXPIRY.all(),
-                                Direction.FORWARD,
-                                Tier.DISK,
-                                (key, value) -> {
-                                    if (!replica.state()
-                                            .range()
-                                            .contains(ExpiryKey.globalKey(key))) {
-                                        strays.add(name + " " + replica.partition() + " " + key);
-                                    }
-                                    return true;
-                                });
+                records(replica, Space.EXPIRY.all()).keySet().stream()
+                        .filter(key -> !replica.state().range().contains(ExpiryKey.globalKey(key)))
+                        .forEach(key -> strays.add(name + " " + replica.partition() + " " + key));
             }
         }
-        return strays.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new Verdict.Violated(
-                                "TTL entries remain for items of other partitions", strays));
+        return strays;
     }
 }

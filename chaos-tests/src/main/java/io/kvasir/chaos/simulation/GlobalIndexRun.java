@@ -1,13 +1,15 @@
 package io.kvasir.chaos.simulation;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.chaos.simulation.SimulatedIndexPartitions.Pace;
+import io.kvasir.chaos.simulation.cluster.ClusterScenario;
+import io.kvasir.chaos.simulation.cluster.FaultPlan;
+import io.kvasir.chaos.simulation.cluster.SimulatedControlPlane;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
-import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.key.KeyspaceId;
@@ -21,16 +23,11 @@ import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.HybridTime;
-import io.kvasir.node.partition.format.StoredItem;
-import io.kvasir.node.proposer.WriteReply;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
-import io.kvasir.node.store.Space;
-import io.kvasir.node.store.StoreReader.Direction;
-import io.kvasir.node.store.StoreReader.Tier;
-import io.kvasir.proto.ItemCodec;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
+import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +41,8 @@ import java.util.random.RandomGenerator;
 
 /// A simulation of a table with two global secondary indexes, the second of which is added when the
 /// table already has items. Items are written, moved within the indexes and deleted, while table
-/// and index partitions split and merge, nodes crash and the network is partitioned. Deterministic
-/// for a given seed.
-public final class GlobalIndexRun extends ClusterRun {
+/// and index partitions split and merge, nodes crash and the network is partitioned.
+final class GlobalIndexRun extends ClusterScenario {
     static final KeyspaceId TABLE = KeyspaceId.ofCounter(1);
     private static final Index SMALL =
             index(1, List.of(new KeyAttribute("n", KeyType.N)), IndexProjection.KEYS_ONLY);
@@ -68,12 +64,10 @@ public final class GlobalIndexRun extends ClusterRun {
     private static final Duration SETTLED = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Duration.ofMillis(60);
     private static final Duration STEADY = Duration.ofMillis(2);
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /// Longer than any network delay.
     private static final Duration REST = Duration.ofSeconds(15);
 
-    private final SimulatedMerges merges;
     private final Map<String, Feeding> feeding = new TreeMap<>();
     private final List<IndexProber> probers = new ArrayList<>();
     private final List<String> missed = new ArrayList<>();
@@ -82,21 +76,18 @@ public final class GlobalIndexRun extends ClusterRun {
     private boolean stopped;
     private String ballast = "";
     private Function<Bytes, Pace> paces = _ -> Pace.USUAL;
-    private final List<String> refused = new ArrayList<>();
+    private final List<String> rejected = new ArrayList<>();
 
     private record Feeding(Replicas of, IndexFeeder feeder) {}
 
-    public GlobalIndexRun(Seed seed) {
+    GlobalIndexRun(Seed seed) {
         this(seed, true);
     }
 
     /// @param fenced if false, strong reads do not wait for the index, which must be detected
     GlobalIndexRun(Seed seed, boolean fenced) {
-        super(
-                new SimulatedNodes(seed, PartitionRun.ROUGH, true, "a", "b", "c"),
-                seed.random("indexes"),
-                SPLITS_MAX);
-        merges = new SimulatedMerges(nodes);
+        super(new SimulatedNodes(new Simulation(seed)), "indexes", SPLITS_MAX);
+
         for (int i = 0; i < PROBERS; i++) {
             probers.add(new IndexProber(this, nodes, i, fenced, missed::addAll));
         }
@@ -115,80 +106,105 @@ public final class GlobalIndexRun extends ClusterRun {
                 Index.State.CREATING);
     }
 
-    /// Runs the simulation. Call only once.
-    public Verdict play() {
+    @Override
+    protected FaultPlan faults() {
+        return new FaultPlan(nodes.names, 1, STEPS)
+                .add(3, _ -> splitAtRandomKey())
+                .add(2, _ -> controlPlane.merge())
+                .add(1, this::crashOrRestart)
+                .add(1, nodes.cluster::isolate)
+                .add(3, this::elect)
+                .add(2, _ -> nodes.cluster.heal());
+    }
+
+    @Override
+    protected void start() {
         every(TICK, this::tick);
-        every(SETTLED, merges::settle);
+        every(SETTLED, controlPlane::abortMerges);
         startWrites();
         probers.forEach(IndexProber::start);
-        for (int i = 0; i < STEPS; i++) {
-            if (i == SECOND_INDEX_AT) {
-                indexes = List.of(SMALL, LARGE);
-            }
-            disturb();
-            nodes.simulation.runFor(Duration.ofMillis(random.nextInt(STEP_MS_MAX)));
+    }
+
+    @Override
+    protected void afterFault(int step) {
+        pause(STEP_MS_MAX);
+        if (step + 1 == SECOND_INDEX_AT) {
+            indexes = List.of(SMALL, LARGE);
         }
+    }
+
+    @Override
+    protected void settle() {
         stopped = true;
-        recover();
         awaitWhole();
-        nodes.simulation.runFor(REST);
-        return judged(_ -> true);
+        simulation.runFor(REST);
+    }
+
+    @Override
+    protected void check(Map<String, Verdict> verdicts) {
+        verdicts.put("index-equality", compare(_ -> true));
+        verdicts.put(
+                "index-reads",
+                missed.isEmpty()
+                        ? new Verdict.Holds(probers.stream().mapToInt(IndexProber::readings).sum())
+                        : new Verdict.Violated("a strong read of an index missed a write", missed));
+        checkReplicas(verdicts);
     }
 
     /// The verdicts on an index during and after an outage of one of its partitions. That scenario
-    /// runs once, instead of `play`.
+    /// runs once, instead of `run`.
     ///
     /// @param others the verdict on the other partitions during the outage
     /// @param silent the verdict on the unresponsive partition, which must be a violation
     /// @param afterwards the verdict on all partitions once it responds again
     record Silence(Verdict others, Verdict silent, Verdict afterwards) {}
 
-    Silence playSilence() {
-        Predicate<Bytes> silent = playWithPart(Pace.SILENT);
-        nodes.simulation.runFor(REST);
+    Silence runSilence() {
+        Predicate<Bytes> silent = runWithPart(Pace.SILENT);
+        simulation.runFor(REST);
         stopped = true;
-        nodes.simulation.runFor(SETTLED.multipliedBy(2));
-        Verdict others = judged(key -> !silent.test(key));
-        Verdict itself = judged(silent);
+        simulation.runFor(SETTLED.multipliedBy(2));
+        Verdict others = compare(key -> !silent.test(key));
+        Verdict itself = compare(silent);
         paces = _ -> Pace.USUAL;
-        nodes.simulation.runFor(REST);
-        return new Silence(others, itself, judged(_ -> true));
+        simulation.runFor(REST);
+        return new Silence(others, itself, compare(_ -> true));
     }
 
-    /// The effect of a slow index partition on writes. That scenario runs once, instead of `play`.
+    /// The effect of a slow index partition on writes. That scenario runs once, instead of `run`.
     ///
-    /// @param refused the errors that writers received
+    /// @param rejected the errors that writers received
     /// @param lag the index's final lag
-    record Slowness(List<String> refused, Duration lag, Verdict afterwards) {}
+    record Slowness(List<String> rejected, Duration lag, Verdict afterwards) {}
 
-    Slowness playSlowness() {
-        Predicate<Bytes> _ = playWithPart(Pace.SLOW);
-        nodes.simulation.runFor(REST.multipliedBy(4));
+    Slowness runSlowness() {
+        Predicate<Bytes> _ = runWithPart(Pace.SLOW);
+        simulation.runFor(REST.multipliedBy(4));
         Duration lag = lag();
         stopped = true;
-        nodes.simulation.runFor(REST.multipliedBy(2));
-        return new Slowness(List.copyOf(refused), lag, judged(_ -> true));
+        simulation.runFor(REST.multipliedBy(2));
+        return new Slowness(List.copyOf(rejected), lag, compare(_ -> true));
     }
 
-    /// Measures how long an index takes to backfill a table's items. Call once, instead of `play`.
+    /// Measures how long an index takes to backfill a table's items. Call once, instead of `run`.
     ///
     /// @param written whether the table receives writes during the backfill
-    Duration playBackfill(int items, boolean written) {
+    Duration runBackfill(int items, boolean written) {
         stopped = true;
         every(TICK, this::tick);
         awaitWhole();
         for (int i = 0; i < items; i++) {
-            write("item" + i, Optional.of(item(i)), this::note);
-            nodes.simulation.runFor(STEADY);
+            write("item" + i, Optional.of(item(i)), this::recordThrottling);
+            simulation.runFor(STEADY);
         }
-        nodes.simulation.runFor(SETTLED);
+        simulation.runFor(SETTLED);
         if (written) {
             every(STEADY, this::write);
         }
-        long start = nodes.simulation.nanoTime();
+        long start = simulation.nanoTime();
         indexes = List.of(SMALL, LARGE);
         awaitWhole();
-        return Duration.ofNanos(nodes.simulation.nanoTime() - start);
+        return Duration.ofNanos(simulation.nanoTime() - start);
     }
 
     private Duration lag() {
@@ -210,15 +226,15 @@ public final class GlobalIndexRun extends ClusterRun {
     ///
     /// @param pace the pace of the second partition
     /// @return a predicate for the keys of that partition
-    private Predicate<Bytes> playWithPart(Pace pace) {
+    private Predicate<Bytes> runWithPart(Pace pace) {
         stopped = true;
         indexes = List.of(LARGE);
         ballast = "x".repeat(BALLAST_CHARS);
         every(TICK, this::tick);
         awaitWhole();
         Bytes middle = GlobalKey.itemCollection(LARGE.keyspace(), Bytes.utf8("group1"));
-        splitAt(middle);
-        nodes.simulation.runFor(SETTLED);
+        controlPlane.split(middle);
+        simulation.runFor(SETTLED);
         Predicate<Bytes> isBehind = key -> key.compareTo(middle) >= 0;
         paces = key -> isBehind.test(key) ? pace : Pace.USUAL;
         stopped = false;
@@ -235,7 +251,7 @@ public final class GlobalIndexRun extends ClusterRun {
         for (String name : nodes.names) {
             nodes.held(name).ifPresent(held -> tick(name, held));
         }
-        order();
+        assignRules();
     }
 
     private void tick(String name, Replicas held) {
@@ -254,7 +270,7 @@ public final class GlobalIndexRun extends ClusterRun {
                                     nodes.cluster
                                             .server(name)
                                             .executor("feeds", Duration.ofNanos(500_000)),
-                                    nodes.simulation::nanoTime,
+                                    simulation::nanoTime,
                                     () -> 0,
                                     Duration.ZERO));
             feeding.put(name, known);
@@ -277,7 +293,7 @@ public final class GlobalIndexRun extends ClusterRun {
         return stopped;
     }
 
-    private void order() {
+    private void assignRules() {
         TableRules rules = new TableRules(indexes.size(), Optional.empty(), indexes, List.of("k"));
         for (Replica leader : nodes.leaders()) {
             boolean known =
@@ -287,20 +303,8 @@ public final class GlobalIndexRun extends ClusterRun {
                             .filter(each -> each.version() >= rules.version())
                             .isPresent();
             if (!known && leader.state().range().overlaps(GlobalKey.keyspaceRange(TABLE))) {
-                proposeRules(leader, TABLE, rules);
+                SimulatedControlPlane.proposeRules(leader, TABLE, rules);
             }
-        }
-    }
-
-    private void disturb() {
-        String node = randomNode();
-        switch (random.nextInt(12)) {
-            case 0, 1, 2 -> splitAtRandomKey();
-            case 3, 4 -> merges.begin(random);
-            case 5 -> crashOrRestart(node);
-            case 6 -> nodes.cluster.isolate(node);
-            case 7, 8, 9 -> elect(node);
-            default -> nodes.cluster.heal();
         }
     }
 
@@ -312,17 +316,7 @@ public final class GlobalIndexRun extends ClusterRun {
                         ? item
                         : IndexKeys.entry(index, item(random.nextInt(KEYS))::get, item)
                                 .orElse(item);
-        splitAt(at);
-    }
-
-    private void splitAt(Bytes at) {
-        merges.note();
-        split(at);
-    }
-
-    @Override
-    List<Replica> serving() {
-        return merges.serving();
+        controlPlane.split(at);
     }
 
     private static Bytes key(int number) {
@@ -342,30 +336,20 @@ public final class GlobalIndexRun extends ClusterRun {
         write(
                 "item" + number,
                 random.nextInt(4) == 0 ? Optional.empty() : Optional.of(item(number)),
-                reply -> {
-                    nodes.simulation.trace(number + ": " + reply);
-                    note(reply);
-                });
+                this::recordThrottling);
     }
 
     /// @param item the new item, or empty to delete it
-    /// @param told receives the outcome, if it ever becomes known
-    void write(String name, Optional<Item> item, Consumer<WriteReply> told) {
+    /// @param done receives the outcome, if it ever becomes known
+    void write(String name, Optional<Item> item, Consumer<WriteOutcome> done) {
         WriteCommand command =
-                plainWrite(key(name), item.map(ClusterRun::put).orElseGet(Change.Delete::new));
-        long deadline = nodes.simulation.nanoTime() + TIMEOUT.toNanos();
-        leader(key(name))
-                .ifPresent(leader ->
-                        nodes.simulation.when(
-                                leader.proposer().submit(List.of(command), deadline), told));
+                plainWrite(key(name), item.map(ClusterScenario::put).orElseGet(Change.Delete::new));
+        submit(command, done);
     }
 
-    private void note(WriteReply reply) {
-        for (WriteOutcome outcome : reply.outcomes()) {
-            if (outcome instanceof WriteOutcome.Failed failed
-                    && failed.code() == ErrorCode.THROTTLED) {
-                refused.add(failed.message());
-            }
+    private void recordThrottling(WriteOutcome outcome) {
+        if (outcome instanceof WriteOutcome.Failed failed && failed.code() == ErrorCode.THROTTLED) {
+            rejected.add(failed.message());
         }
     }
 
@@ -388,8 +372,8 @@ public final class GlobalIndexRun extends ClusterRun {
 
     /// Whether leaders cover all keys, and the rules are in force and settled.
     private boolean isWhole() {
-        return merges.isWhole()
-                && merges.serving().stream()
+        return controlPlane.isWhole()
+                && controlPlane.serving().stream()
                         .filter(each ->
                                 each.state().range().overlaps(GlobalKey.keyspaceRange(TABLE)))
                         .map(each -> each.state().tables().rules(TABLE))
@@ -408,17 +392,10 @@ public final class GlobalIndexRun extends ClusterRun {
                 .toList();
     }
 
-    /// Whether strong index reads returned all earlier writes.
-    Verdict reads() {
-        return missed.isEmpty()
-                ? new Verdict.Holds(probers.stream().mapToInt(IndexProber::readings).sum())
-                : new Verdict.Violated("a strong read of an index missed a write", missed);
-    }
-
     /// Compares the indexes with the table's items, in both directions.
     ///
-    /// @param looked selects the entries to compare, by key
-    private Verdict judged(Predicate<Bytes> looked) {
+    /// @param selected selects the entries to compare, by key
+    private Verdict compare(Predicate<Bytes> selected) {
         List<String> wrong = new ArrayList<>();
         Map<Bytes, Item> items = stored(TABLE);
         for (Index index : indexes) {
@@ -428,12 +405,12 @@ public final class GlobalIndexRun extends ClusterRun {
                             .ifPresent(entry -> expected.put(entry, projected(index, item))));
             Map<Bytes, Item> found = stored(index.keyspace());
             expected.forEach((key, item) -> {
-                if (looked.test(key) && !item.equals(found.get(key))) {
+                if (selected.test(key) && !item.equals(found.get(key))) {
                     wrong.add(index.name() + " has " + found.get(key) + " instead of " + item);
                 }
             });
             found.forEach((key, item) -> {
-                if (looked.test(key) && !expected.containsKey(key)) {
+                if (selected.test(key) && !expected.containsKey(key)) {
                     wrong.add(index.name() + " has " + item + ", which is not in the table");
                 }
             });
@@ -449,29 +426,8 @@ public final class GlobalIndexRun extends ClusterRun {
 
     private Map<Bytes, Item> stored(KeyspaceId keyspace) {
         TreeMap<Bytes, Item> items = new TreeMap<>();
-        for (Replica leader : merges.serving()) {
-            KeyRange held = leader.state().range().intersection(GlobalKey.keyspaceRange(keyspace));
-            if (held != null) {
-                leader.store()
-                        .scan(
-                                Space.ITEM.range(held),
-                                Direction.FORWARD,
-                                Tier.DISK,
-                                (key, value) -> {
-                                    Bytes attributes = StoredItem.decode(key, value).attributes();
-                                    items.put(
-                                            Space.inner(key),
-                                            ItemCodec.fromBytes(
-                                                    UnsafeByteOperations.unsafeWrap(
-                                                            attributes.array())));
-                                    return true;
-                                });
-            }
-        }
+        storedItems(GlobalKey.keyspaceRange(keyspace))
+                .forEach((key, item) -> items.put(key, attributes(item)));
         return items;
-    }
-
-    int merges() {
-        return merges.done();
     }
 }

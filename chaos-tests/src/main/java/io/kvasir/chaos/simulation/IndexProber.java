@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -85,11 +86,11 @@ final class IndexProber {
         run.write(
                 key,
                 item,
-                reply ->
+                outcome ->
                         end(
                                 over,
                                 () -> {
-                                    if (reply.outcomes().getFirst() instanceof WriteOutcome.Done) {
+                                    if (outcome instanceof WriteOutcome.Done) {
                                         written.put(key, item);
                                         read();
                                     } else {

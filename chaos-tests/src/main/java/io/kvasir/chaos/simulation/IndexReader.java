@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.table.LocalIndexKeys;
 import io.kvasir.proto.ItemCodec;

@@ -1,6 +1,7 @@
 package io.kvasir.chaos.simulation;
 
 import io.grpc.stub.StreamObserver;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;

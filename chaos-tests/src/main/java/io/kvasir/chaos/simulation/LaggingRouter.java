@@ -1,6 +1,6 @@
 package io.kvasir.chaos.simulation;
 
-import io.grpc.stub.StreamObserver;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Partition;
@@ -17,7 +17,6 @@ import io.kvasir.replication.FenceResult;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.map.MapCache;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -162,7 +161,11 @@ final class LaggingRouter {
                 again();
                 return;
             }
-            ReadResponse response = answer(service.get(), request(partition, read.apply(part)));
+            // Nothing in this read blocks.
+            ReadResponse response =
+                    SimulatedNodes.<ReadRequest, ReadResponse>invoke(
+                                    service.get()::read, request(partition, read.apply(part)))
+                            .resultNow();
             after(MESSAGE_MAX, () -> take(part, response));
         }
 
@@ -196,27 +199,5 @@ final class LaggingRouter {
                 .setStalenessMaxMs(STALENESS_MS_MAX)
                 .setRange(range)
                 .build();
-    }
-
-    /// Serves the read synchronously on this thread; nothing in it blocks.
-    private static ReadResponse answer(StorageService service, ReadRequest request) {
-        List<ReadResponse> answers = new ArrayList<>(1);
-        service.read(
-                request,
-                new StreamObserver<>() {
-                    @Override
-                    public void onNext(ReadResponse response) {
-                        answers.add(response);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        throw new IllegalStateException("a read failed", failure);
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                });
-        return answers.getFirst();
     }
 }

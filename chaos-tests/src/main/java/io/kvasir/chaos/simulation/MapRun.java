@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.cluster.RunResult;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
@@ -27,7 +28,7 @@ import java.util.random.RandomGenerator;
 /// A simulation of partition map distribution. Partitions split, control planes learn of it late,
 /// and routers move their streams from one control plane to another. Deterministic for a given
 /// seed.
-public final class MapRun {
+final class MapRun {
     private static final int CONTROL_PLANES = 3;
     private static final int ROUTERS = 4;
     private static final int STEPS = 400;
@@ -50,7 +51,7 @@ public final class MapRun {
         private boolean connected;
     }
 
-    public MapRun(Seed seed) {
+    MapRun(Seed seed) {
         random = seed.random("map");
         maps.add(
                 List.of(
@@ -66,7 +67,7 @@ public final class MapRun {
     }
 
     /// Runs the simulation. Call only once.
-    public Verdict play() {
+    RunResult run() {
         for (int step = 0; step < STEPS; step++) {
             if (random.nextInt(SPLIT_ONE_IN) == 0) {
                 maps.add(withOneSplit(maps.getLast()));
@@ -81,12 +82,8 @@ public final class MapRun {
             deliver(router);
             observe(step, router);
         }
-        return new MapTiling().check(History.of(List.of()).withMaps(observations));
-    }
-
-    /// A hash of every router's maps in order; equal for identical runs.
-    public long traceHash() {
-        return observations.toString().hashCode();
+        Verdict verdict = new MapTiling().check(History.of(List.of()).withMaps(observations));
+        return RunResult.of(verdict, "map-tiling", observations.toString().hashCode());
     }
 
     /// The first update of a stream contains the whole map. A router that rejects it switches to

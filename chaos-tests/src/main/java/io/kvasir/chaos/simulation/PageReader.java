@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.chaos.workload.Recorder.PageRead;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;

@@ -1,6 +1,9 @@
 package io.kvasir.chaos.simulation;
 
 import io.kvasir.chaos.judge.PageCompleteness;
+import io.kvasir.chaos.simulation.cluster.ClusterScenario;
+import io.kvasir.chaos.simulation.cluster.FaultPlan;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.chaos.workload.Recorder.Insert;
 import io.kvasir.chaos.workload.Recorder.PageRead;
 import io.kvasir.model.Bytes;
@@ -10,25 +13,23 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
-import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
-import io.kvasir.node.proposer.WriteReply;
-import io.kvasir.node.replica.Replica;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.history.Operation;
+import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 
 /// A simulation of paginated reads of an item collection. Items are put while the partition splits,
 /// nodes crash and the network is partitioned, and routers with stale maps read the whole
-/// collection, part by part. Deterministic for a given seed.
-public final class PageRun extends ClusterRun {
+/// collection, part by part.
+final class PageRun extends ClusterScenario {
     static final String COLLECTION = "collection";
     static final String ATTRIBUTE = "n";
     private static final KeyspaceId KEYSPACE = KeyspaceId.ofCounter(1);
@@ -44,23 +45,28 @@ public final class PageRun extends ClusterRun {
     private static final int STEPS = 12;
     private static final int STEP_MS_MAX = 500;
     private static final Duration PAUSE_MAX = Duration.ofMillis(40);
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final List<Insert> inserts = new ArrayList<>();
     private final List<PageRead> readings = new ArrayList<>();
     private final Set<Long> used = new HashSet<>();
-    private boolean stopped;
+    private final List<PageReader> readers = new ArrayList<>();
 
-    public PageRun(Seed seed) {
-        super(
-                new SimulatedNodes(seed, PartitionRun.ROUGH, true, "a", "b", "c"),
-                seed.random("pages"),
-                CHILDREN_MAX);
+    PageRun(Seed seed) {
+        super(new SimulatedNodes(new Simulation(seed)), "pages", CHILDREN_MAX);
     }
 
-    /// Runs the simulation. Call only once.
-    public Verdict play() {
-        List<PageReader> readers = new ArrayList<>();
+    @Override
+    protected FaultPlan faults() {
+        return new FaultPlan(nodes.names, 1, STEPS)
+                .add(5, _ -> controlPlane.split(key(random.nextInt(KEYS))))
+                .add(1, this::crashOrRestart)
+                .add(1, nodes.cluster::isolate)
+                .add(1, this::elect)
+                .add(2, _ -> nodes.cluster.heal());
+    }
+
+    @Override
+    protected void start() {
         for (int i = 0; i < READERS; i++) {
             readers.add(new PageReader(i, nodes, readings::add));
         }
@@ -68,44 +74,26 @@ public final class PageRun extends ClusterRun {
             nextInsert();
         }
         readers.forEach(PageReader::start);
-        for (int i = 0; i < STEPS; i++) {
-            disturb();
-            nodes.simulation.runFor(Duration.ofMillis(random.nextInt(STEP_MS_MAX)));
-        }
-        recover();
-        long healed = nodes.simulation.nanoTime();
-        nodes.simulation.runFor(Duration.ofSeconds(2));
-        boolean read =
-                nodes.simulation.runUntil(
-                        () -> readings.stream().anyMatch(each -> each.invokedNanos() > healed),
-                        SimulatedNodes.SOON);
-        stopped = true;
-        readers.forEach(PageReader::stop);
-        if (!read) {
-            throw new AssertionError("no read of the collection completed after recovery");
-        }
-        return PageCompleteness.check(inserts, readings);
     }
 
-    private void disturb() {
-        String node = randomNode();
-        switch (random.nextInt(10)) {
-            case 0, 1, 2, 3, 4 -> split(key(random.nextInt(KEYS)));
-            case 5 -> crashOrRestart(node);
-            case 6 -> nodes.cluster.isolate(node);
-            case 7 -> elect(node);
-            default -> nodes.cluster.heal();
-        }
-    }
-
-    /// A ReadIndex follows the split, as on a node.
     @Override
-    void proposeSplit(Replica parent, Bytes at, PartitionId child) {
-        nodes.simulation.when(
-                parent.proposer()
-                        .submit(splitCommand(parent, at, child))
-                        .thenCompose(done -> parent.log().readFence().thenApply(_ -> done)),
-                done -> nodes.simulation.trace("split of " + parent.partition() + done));
+    protected void afterFault(int step) {
+        pause(STEP_MS_MAX);
+    }
+
+    @Override
+    protected void settle() {
+        long healed = simulation.nanoTime();
+        simulation.runFor(TIMEOUT);
+        await(
+                () -> readings.stream().anyMatch(each -> each.invokedNanos() > healed),
+                "no read of the collection completed after recovery");
+        readers.forEach(PageReader::stop);
+    }
+
+    @Override
+    protected void check(Map<String, Verdict> verdicts) {
+        verdicts.put("page-completeness", PageCompleteness.check(inserts, readings));
     }
 
     private static Bytes key(long number) {
@@ -113,35 +101,26 @@ public final class PageRun extends ClusterRun {
     }
 
     private void nextInsert() {
-        nodes.simulation.scheduleNanos(
-                random.nextLong(PAUSE_MAX.toNanos()),
-                () -> {
-                    if (!stopped) {
-                        insert();
-                    }
-                });
+        simulation.scheduleNanos(random.nextLong(PAUSE_MAX.toNanos()), this::insert);
     }
 
     private void insert() {
         long number = random.nextInt(KEYS);
         Bytes key = key(number);
-        Optional<Replica> leader = leader(key);
-        if (leader.isEmpty() || !used.add(number)) {
+        if (controlPlane.leader(key).isEmpty() || !used.add(number)) {
             nextInsert();
             return;
         }
-        long invoked = nodes.simulation.nanoTime();
+        long invoked = simulation.nanoTime();
         WriteCommand command = plainWrite(key, put(Item.of(ATTRIBUTE, AttributeValue.of(number))));
         boolean[] over = {false};
-        nodes.simulation.schedule(TIMEOUT, () -> record(over, number, invoked, Operation.OPEN));
-        nodes.simulation.when(
-                leader.get().proposer().submit(List.of(command), invoked + TIMEOUT.toNanos()),
-                reply -> answered(over, reply, number, invoked));
+        simulation.schedule(TIMEOUT, () -> record(over, number, invoked, Operation.OPEN));
+        submit(command, outcome -> completed(over, outcome, number, invoked));
     }
 
-    private void answered(boolean[] over, WriteReply reply, long number, long invoked) {
-        switch (reply.outcomes().getFirst()) {
-            case WriteOutcome.Done _ -> record(over, number, invoked, nodes.simulation.nanoTime());
+    private void completed(boolean[] over, WriteOutcome outcome, long number, long invoked) {
+        switch (outcome) {
+            case WriteOutcome.Done _ -> record(over, number, invoked, simulation.nanoTime());
             case WriteOutcome.Failed failed
                     when failed.code().effect() == ErrorCode.Effect.UNKNOWN ->
                     record(over, number, invoked, Operation.OPEN);
@@ -157,7 +136,7 @@ public final class PageRun extends ClusterRun {
         if (!over[0]) {
             over[0] = true;
             Insert insert = new Insert(COLLECTION, number, invoked, completed);
-            nodes.simulation.trace(insert.toString());
+            simulation.trace(insert.toString());
             inserts.add(insert);
             nextInsert();
         }

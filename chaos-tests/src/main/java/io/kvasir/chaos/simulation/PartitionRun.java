@@ -1,6 +1,9 @@
 package io.kvasir.chaos.simulation;
 
-import io.kvasir.model.Safeguard;
+import io.kvasir.chaos.simulation.cluster.ClusterScenario;
+import io.kvasir.chaos.simulation.cluster.FaultPlan;
+import io.kvasir.chaos.simulation.cluster.ReplicaComparison;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Checker;
@@ -10,22 +13,23 @@ import io.kvasir.testkit.checker.LogOrder;
 import io.kvasir.testkit.checker.ReplicaEquality;
 import io.kvasir.testkit.checker.SessionGuarantees;
 import io.kvasir.testkit.checker.StalenessBound;
+import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.history.FinalItem;
 import io.kvasir.testkit.history.History;
 import io.kvasir.testkit.history.Operation;
 import io.kvasir.testkit.history.ReplicaChecksum;
 import io.kvasir.testkit.simulation.ClusterOptions;
+import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
-import java.util.random.RandomGenerator;
 
 /// A simulation of one partition on three nodes. Clients write and read while replicas crash, are
-/// cut off from each other and lose their disks. Deterministic for a given seed.
-public final class PartitionRun {
-    /// The checkers that apply to such a run.
-    public static final List<Checker> CHECKERS =
+/// cut off from each other and lose their disks.
+final class PartitionRun extends ClusterScenario {
+    private static final List<Checker> CHECKERS =
             List.of(
                     new Linearizability(Linearizability.Limits.DEFAULT),
                     new LogOrder(),
@@ -34,62 +38,65 @@ public final class PartitionRun {
                     new StalenessBound(),
                     new ReplicaEquality());
 
-    /// A log that rejects and duplicates appends, loses track of their outcome, and is truncated
-    /// early.
-    public static final ClusterOptions ROUGH =
-            ClusterOptions.DEFAULT
-                    .withAppendShares(0.02, 0.02, 0.02)
-                    .withFlushes(Duration.ofMillis(300), 5)
-                    .withFenceConfirmed(!Safeguard.READ_FENCE.isOff())
-                    .withLogSynced(!Safeguard.LOG_SYNC.isOff());
-
     /// Like `ROUGH`, but appends also reach the log late, some in a later term of the same leader.
-    public static final ClusterOptions LATE = ROUGH.withSubmitDelayMax(Duration.ofMillis(60));
+    private static final ClusterOptions LATE =
+            SimulatedNodes.ROUGH.withSubmitDelayMax(Duration.ofMillis(60));
 
     private static final int CLIENTS = 6;
     private static final int STEPS = 60;
     private static final int STEP_MS_MAX = 700;
 
-    private final SimulatedNodes nodes;
-    private final RandomGenerator random;
     private final List<Operation> recorded = new ArrayList<>();
+    private final List<SimulatedClient> clients = new ArrayList<>();
 
-    public PartitionRun(Seed seed, ClusterOptions options) {
-        nodes = new SimulatedNodes(seed, options, "a", "b", "c");
-        random = seed.random("nemesis");
+    /// With every other seed, appends reach the log late.
+    PartitionRun(Seed seed) {
+        this(seed, (seed.value() & 1) == 0 ? SimulatedNodes.ROUGH : LATE);
     }
 
-    /// Runs the simulation. Call only once.
-    public History play() {
-        List<SimulatedClient> clients = new ArrayList<>();
+    PartitionRun(Seed seed, ClusterOptions options) {
+        super(new SimulatedNodes(new Simulation(seed), options), "nemesis", 0);
+    }
+
+    @Override
+    protected FaultPlan faults() {
+        return new FaultPlan(nodes.names, 1, STEPS)
+                .add(2, this::crashOrRestart)
+                .add(1, nodes.cluster::isolate)
+                .add(1, node -> nodes.cluster.block(node, nodes.names.get(random.nextInt(3))))
+                .add(1, this::wipe)
+                .add(1, node -> nodes.elect(SimulatedNodes.PARTITION, node))
+                .add(2, _ -> nodes.leader().ifPresent(this::loseAndRegain))
+                .add(2, _ -> nodes.cluster.heal());
+    }
+
+    @Override
+    protected void start() {
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new SimulatedClient(i, nodes, recorded));
         }
         clients.forEach(SimulatedClient::start);
-        for (int i = 0; i < STEPS; i++) {
-            disturb();
-            nodes.simulation.runFor(Duration.ofMillis(random.nextInt(STEP_MS_MAX)));
-        }
-        nodes.settle();
-        nodes.simulation.runFor(Duration.ofSeconds(1));
-        clients.forEach(SimulatedClient::stop);
-        // Long enough for the last attempt under a token.
-        nodes.simulation.runFor(Duration.ofSeconds(30));
-        nodes.settle();
-        return judged();
     }
 
-    private void disturb() {
-        String node = nodes.names.get(random.nextInt(nodes.names.size()));
-        switch (random.nextInt(10)) {
-            case 0, 1 -> crashOrRestart(node);
-            case 2 -> nodes.cluster.isolate(node);
-            case 3 -> nodes.cluster.block(node, nodes.names.get(random.nextInt(3)));
-            case 4 -> wipe(node);
-            case 5 -> nodes.elect(node);
-            case 6, 7 -> nodes.leader().ifPresent(this::loseAndRegain);
-            default -> nodes.cluster.heal();
-        }
+    @Override
+    protected void afterFault(int step) {
+        pause(STEP_MS_MAX);
+    }
+
+    @Override
+    protected void settle() {
+        nodes.settle();
+        simulation.runFor(Duration.ofSeconds(1));
+        clients.forEach(SimulatedClient::stop);
+        // Long enough for the last attempt under a token.
+        simulation.runFor(Duration.ofSeconds(30));
+        nodes.settle();
+    }
+
+    @Override
+    protected void check(Map<String, Verdict> verdicts) {
+        History history = history();
+        CHECKERS.forEach(checker -> verdicts.put(checker.name(), checker.check(history)));
     }
 
     /// Lets another node lead briefly, so that the first leader's in-flight appends may arrive in
@@ -99,20 +106,12 @@ public final class PartitionRun {
                 .filter(name -> !name.equals(leader) && nodes.isRunning(name))
                 .findFirst()
                 .ifPresent(other -> {
-                    nodes.elect(other);
-                    nodes.simulation.runFor(Duration.ofMillis(random.nextInt(30)));
+                    nodes.elect(SimulatedNodes.PARTITION, other);
+                    pause(30);
                     if (nodes.isRunning(leader)) {
-                        nodes.elect(leader);
+                        nodes.elect(SimulatedNodes.PARTITION, leader);
                     }
                 });
-    }
-
-    private void crashOrRestart(String node) {
-        if (nodes.isRunning(node)) {
-            nodes.crash(node);
-        } else {
-            nodes.restart(node);
-        }
     }
 
     /// Wipes a disk only if all other nodes hold all data: losing a majority of disks is a declared
@@ -123,11 +122,11 @@ public final class PartitionRun {
             nodes.cluster.heal();
             nodes.crash(node);
             nodes.restartWiped(node);
-            nodes.simulation.runUntil(nodes::isWhole, SimulatedNodes.SOON);
+            simulation.runUntil(nodes::isWhole, SimulatedNodes.SOON);
         }
     }
 
-    private History judged() {
+    History history() {
         Replica leader = nodes.leader().flatMap(nodes::replica).orElseThrow();
         TreeSet<String> keys = new TreeSet<>();
         recorded.forEach(operation -> keys.add(operation.key()));
@@ -136,23 +135,13 @@ public final class PartitionRun {
         List<ReplicaChecksum> checksums =
                 nodes.names.stream()
                         .map(name ->
-                                SimulatedCopies.checksum(name, nodes.replica(name).orElseThrow()))
+                                ReplicaComparison.checksum(name, nodes.replica(name).orElseThrow()))
                         .toList();
         return History.of(recorded).withFinalItems(finals).withChecksums(checksums);
     }
 
-    /// A hash of all events in order; equal for identical runs.
-    public long traceHash() {
-        return nodes.simulation.traceHash();
-    }
-
-    /// Fatal errors of nodes; each is a bug.
-    public List<String> faults() {
-        return nodes.faults;
-    }
-
     /// The number of replicas rebuilt from a snapshot.
-    public int copies() {
+    int copies() {
         return nodes.copies();
     }
 }

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -107,8 +108,8 @@ final class RegionHistory {
                                         region.now().getEpochSecond()
                                                 + random.nextInt(LIFE_SECONDS_MAX)))
                         : Item.of("value", AttributeValue.of(random.nextInt(4)));
-        Change change = kind == Kind.DELETE ? new Change.Delete() : ClusterRun.put(item);
-        WriteCommand command = ClusterRun.plainWrite(key(table, number), change);
+        Change change = kind == Kind.DELETE ? new Change.Delete() : ClusterScenario.put(item);
+        WriteCommand command = ClusterScenario.plainWrite(key(table, number), change);
         long version = random.nextInt(8) == 0 ? transact(region, command) : write(region, command);
         if (version <= highest.getOrDefault(command.key(), 0L)) {
             violations.add(region.name + " wrote item " + number + " below a version that it had");
@@ -156,7 +157,7 @@ final class RegionHistory {
                 new TransactionStep.Resolve(
                         id, true, List.of(new LockedKey(command.key(), lock)), lock + 1);
         unresolved.add(() ->
-                region.leader(command.key()).isPresent()
+                region.controlPlane.leader(command.key()).isPresent()
                         && step(region, commit) instanceof TransactionAnswer.Done);
         return commit.version();
     }
@@ -292,7 +293,8 @@ final class RegionHistory {
     /// Whether the key has a leader, and no transaction that is still to be applied.
     private static boolean isReadable(SimulatedRegion region, int number) {
         Bytes key = key(region.table().orElseThrow(), number);
-        return region.leader(key)
+        return region.controlPlane
+                .leader(key)
                 .filter(leader -> leader.get(LockRecord.key(key)) == null)
                 .isPresent();
     }

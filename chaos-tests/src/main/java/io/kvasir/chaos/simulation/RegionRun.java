@@ -1,6 +1,8 @@
 package io.kvasir.chaos.simulation;
 
 import com.google.protobuf.ByteString;
+import io.kvasir.chaos.simulation.cluster.FaultPlan;
+import io.kvasir.chaos.simulation.cluster.Scenario;
 import io.kvasir.jobs.region.ReplicaCheck;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.table.Capacity;
@@ -14,15 +16,17 @@ import io.kvasir.proto.v1.TableReplica;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.ExpiryTimes;
 import io.kvasir.testkit.checker.Verdict;
+import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 
 /// A simulation of a multi-active table, on the real links, coordinators and storage nodes. Regions
 /// have skewed clocks, stay away beyond the log's retention, join, leave and are removed by force.
-/// Deterministic for a given seed.
-public final class RegionRun {
+final class RegionRun extends Scenario {
     private static final int ROUNDS = 200;
     private static final int QUIET_ROUNDS_MAX = 1_000;
 
@@ -31,46 +35,80 @@ public final class RegionRun {
 
     private final RegionHistory history;
 
-    public RegionRun(Seed seed) {
-        world = new SimulatedRegions(seed);
+    RegionRun(Seed seed) {
+        super(new Simulation(seed), "region faults");
+        world = new SimulatedRegions(simulation);
         operator = new RegionOperator(world);
         history = world.history;
     }
 
-    /// Runs the simulation. Call only once.
-    public Verdict play() {
+    @Override
+    protected FaultPlan faults() {
+        return new FaultPlan(world.all.stream().map(region -> region.name).toList(), 1, ROUNDS)
+                .add(2, in(SimulatedRegion::injectFault))
+                .add(1, in(region -> region.routers.restart()))
+                .add(2, _ -> world.deliverLateCall())
+                .add(1, in(this::cutOrHeal))
+                .add(1, in(region -> region.provision(new Capacity.Provisioned(world.nextId(), 1))))
+                .add(1, in(_ -> compare(world.any(history.survivors()))))
+                .add(8, in(_ -> operator.operate()));
+    }
+
+    private Consumer<String> in(Consumer<SimulatedRegion> fault) {
+        return name -> world.attempt(() -> fault.accept(world.named(name)));
+    }
+
+    @Override
+    protected void start() {
         world.faulty = true;
         operator.start();
-        for (int i = 0; i < ROUNDS && history.violations.isEmpty(); i++) {
-            world.attempt(this::disturb);
-            world.round();
-        }
-        if (world.random.nextBoolean()) {
+    }
+
+    @Override
+    protected void afterFault(int step) {
+        world.round();
+    }
+
+    @Override
+    protected boolean isFinished() {
+        return !history.violations.isEmpty();
+    }
+
+    @Override
+    protected void heal() {
+        world.faulty = false;
+        if (random.nextBoolean()) {
             disableTtlDuringCut();
         }
-        return finish();
+        world.heal();
+    }
+
+    @Override
+    protected void settle() {
+        awaitRest();
+        world.deliverLateCalls();
+        awaitRest();
+    }
+
+    @Override
+    protected void check(Map<String, Verdict> verdicts) {
+        verdicts.put("convergence", history.check(world.expires));
+    }
+
+    @Override
+    protected List<String> errors() {
+        return world.all.stream().flatMap(region -> region.nodes.errors.stream()).toList();
     }
 
     /// Lets items expire on one side of a cut that outlasts the log. Only a scan can then delete
     /// them on the other side.
     private void disableTtlDuringCut() {
-        world.faulty = false;
         world.isolate(List.of(world.any(history.survivors())));
         for (int i = 0; i < 2; i++) {
-            world.simulation.runFor(Duration.ofSeconds(ExpirySweep.STEP_SECONDS));
+            simulation.runFor(Duration.ofSeconds(ExpirySweep.STEP_SECONDS));
             world.rounds(2);
             world.expires = false;
         }
-    }
-
-    /// Ends all faults, and checks the regions once they are at rest.
-    Verdict finish() {
-        world.faulty = false;
-        world.heal();
-        awaitRest();
-        world.deliverLateCalls();
-        awaitRest();
-        return history.check(world.expires);
     }
 
     /// Drops one region's items after the run, and returns the differences that the online check
@@ -87,29 +125,6 @@ public final class RegionRun {
         }
         world.attempt(() -> compare(region));
         return history.violations;
-    }
-
-    /// A hash of all events in order: equal where two runs were the same.
-    public long traceHash() {
-        return world.simulation.traceHash();
-    }
-
-    /// Fatal errors of nodes; each is a bug.
-    public List<String> faults() {
-        return world.all.stream().flatMap(region -> region.faults().stream()).toList();
-    }
-
-    private void disturb() {
-        SimulatedRegion region = world.any(world.all);
-        switch (world.random.nextInt(16)) {
-            case 0, 1 -> region.disturb();
-            case 2 -> region.routers.restart();
-            case 3, 4 -> world.deliverLateCall();
-            case 5 -> cutOrHeal(region);
-            case 6 -> region.provision(new Capacity.Provisioned(world.nextId(), 1));
-            case 7 -> compare(world.any(history.survivors()));
-            default -> operator.operate();
-        }
     }
 
     private void cutOrHeal(SimulatedRegion region) {
@@ -141,8 +156,7 @@ public final class RegionRun {
     /// Runs until all items have expired that ever will, all changes of replicas are complete, all
     /// writes are settled, and all tombstones are gone.
     private void awaitRest() {
-        world.simulation.runFor(
-                ExpiryTimes.DELETED_WITHIN.plusSeconds(RegionHistory.LIFE_SECONDS_MAX));
+        simulation.runFor(ExpiryTimes.DELETED_WITHIN.plusSeconds(RegionHistory.LIFE_SECONDS_MAX));
         Instant latest = Collections.max(world.all.stream().map(SimulatedRegion::now).toList());
         long version = HybridTime.ofMillis(latest.plusSeconds(3).toEpochMilli());
         for (int i = 0; history.violations.isEmpty() && !isAtRest(version); i++) {
@@ -153,7 +167,7 @@ public final class RegionRun {
             }
             operator.deleteLeftovers();
             world.round();
-            world.simulation.runFor(Duration.ofSeconds(1));
+            simulation.runFor(Duration.ofSeconds(1));
         }
     }
 

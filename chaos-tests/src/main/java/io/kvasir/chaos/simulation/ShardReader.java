@@ -1,7 +1,7 @@
 package io.kvasir.chaos.simulation;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
@@ -168,26 +168,12 @@ final class ShardReader {
                         .setFrom(from)
                         .setLimit(1 + random.nextInt(LIMIT_MAX))
                         .build();
-        List<ReadChangesResponse> answers = new ArrayList<>(1);
-        nodes.service(node)
-                .ifPresent(service ->
-                        service.readChanges(
-                                request,
-                                new StreamObserver<>() {
-                                    @Override
-                                    public void onNext(ReadChangesResponse response) {
-                                        answers.add(response);
-                                    }
-
-                                    @Override
-                                    public void onError(Throwable failure) {
-                                        throw new IllegalStateException("a read failed", failure);
-                                    }
-
-                                    @Override
-                                    public void onCompleted() {}
-                                }));
-        return answers.isEmpty() ? null : answers.getFirst();
+        return nodes.service(node)
+                .map(service ->
+                        SimulatedNodes.<ReadChangesRequest, ReadChangesResponse>invoke(
+                                        service::readChanges, request)
+                                .getNow(null))
+                .orElse(null);
     }
 
     private void take(Change change) {

@@ -1,6 +1,7 @@
 package io.kvasir.chaos.simulation;
 
 import io.grpc.stub.StreamObserver;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -177,7 +178,7 @@ final class SimulatedCache implements ReplyCache.Environment {
 
             @Override
             public void onError(Throwable failure) {
-                nodes.faults.add("a poll failed: " + failure);
+                nodes.errors.add("a poll failed: " + failure);
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.kvasir.chaos.simulation;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.expression.BoundCondition;

@@ -1,10 +1,12 @@
 package io.kvasir.chaos.simulation;
 
 import io.grpc.stub.StreamObserver;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.node.feed.IndexPartitions;
+import io.kvasir.node.feed.IndexPartitions.Answer;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.replica.Replica;

@@ -1,6 +1,9 @@
 package io.kvasir.chaos.simulation;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvasir.chaos.simulation.cluster.ClusterScenario;
+import io.kvasir.chaos.simulation.cluster.SimulatedControlPlane;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.jobs.region.GlobalTables;
 import io.kvasir.jobs.region.ReplicaTables;
 import io.kvasir.model.Bytes;
@@ -25,11 +28,8 @@ import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
-import io.kvasir.node.service.StorageService;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
-import io.kvasir.node.store.StoreReader.Direction;
-import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.internal.v1.MemberState;
 import io.kvasir.proto.internal.v1.WriteMode;
@@ -39,16 +39,16 @@ import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.testkit.simulation.ClusterOptions;
 import io.kvasir.testkit.simulation.Simulation;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 
 /// A region with one storage node and a minimal control plane for one table, whose rules reach the
 /// partitions one by one.
-final class SimulatedRegion extends ClusterRun implements ReplicaTables {
+final class SimulatedRegion implements ReplicaTables {
     static final TableName TABLE = new TableName("global");
     static final String TTL_ATTRIBUTE = "until";
 
@@ -57,18 +57,20 @@ final class SimulatedRegion extends ClusterRun implements ReplicaTables {
     private static final int LOG_RETENTION_SECONDS = 8;
 
     final String name;
+    final SimulatedNodes nodes;
+    final SimulatedControlPlane controlPlane;
     final SimulatedRouters routers;
 
     private final SimulatedRegions world;
-    private final SimulatedMerges merges;
-    private final AtomicLong skewMs;
+    private final RandomGenerator random;
+    private final AtomicLong skewMs = new AtomicLong();
     private Optional<Table> table = Optional.empty();
     private Optional<Table> cached = Optional.empty();
 
     SimulatedRegion(String name, Simulation simulation, SimulatedRegions world) {
-        AtomicLong skewMs = new AtomicLong();
+
         LongSupplier millis = () -> simulation.clock().instant().toEpochMilli() + skewMs.get();
-        super(
+        this.nodes =
                 new SimulatedNodes(
                         simulation,
                         ClusterOptions.DEFAULT.calm(),
@@ -78,13 +80,12 @@ final class SimulatedRegion extends ClusterRun implements ReplicaTables {
                                         simulation::nanoTime,
                                         millis,
                                         () -> millis.getAsLong() / 1000),
-                        name),
-                simulation.random("region " + name),
-                SPLITS_MAX);
+                        name);
+        this.random = simulation.random("region " + name);
         this.name = name;
         this.world = world;
-        this.skewMs = skewMs;
-        this.merges = new SimulatedMerges(nodes);
+
+        this.controlPlane = new SimulatedControlPlane(nodes, SPLITS_MAX);
         this.routers = new SimulatedRouters(this, world);
     }
 
@@ -229,7 +230,7 @@ final class SimulatedRegion extends ClusterRun implements ReplicaTables {
 
     /// Does the periodic work of the control plane and the node.
     void maintain() {
-        merges.settle();
+        controlPlane.abortMerges();
         if (world.expires) {
             deleteExpired();
         }
@@ -244,8 +245,8 @@ final class SimulatedRegion extends ClusterRun implements ReplicaTables {
     private void maintain(Table current) {
         KeyspaceId keyspace = current.keyspace();
         TableRules rules = rules(current);
-        boolean isApplied = merges.isWhole();
-        for (Replica leader : serving()) {
+        boolean isApplied = controlPlane.isWhole();
+        for (Replica leader : controlPlane.serving()) {
             if (leader.state()
                     .tables()
                     .rules(keyspace)
@@ -253,7 +254,7 @@ final class SimulatedRegion extends ClusterRun implements ReplicaTables {
                     .isEmpty()) {
                 isApplied = false;
                 if (!world.faultOneIn(4)) {
-                    proposeRules(leader, keyspace, rules);
+                    SimulatedControlPlane.proposeRules(leader, keyspace, rules);
                 }
             }
             long due = LogTrims.due(leader.state(), leader.store(), keyspace, now().toEpochMilli());
@@ -309,35 +310,31 @@ final class SimulatedRegion extends ClusterRun implements ReplicaTables {
     }
 
     private static List<Bytes> tombstones(Replica leader, KeyspaceId keyspace) {
-        List<Bytes> keys = new ArrayList<>();
         KeyRange held = leader.state().range().intersection(GlobalKey.keyspaceRange(keyspace));
-        if (held != null) {
-            leader.store()
-                    .scan(
-                            Space.TOMBSTONE.range(held),
-                            Direction.FORWARD,
-                            Tier.DISK,
-                            (key, _) -> keys.add(key));
-        }
-        return keys;
+        return held == null
+                ? List.of()
+                : List.copyOf(
+                        ClusterScenario.records(leader, Space.TOMBSTONE.range(held)).keySet());
     }
 
     /// Whether all keys are served, and the table has no tombstones.
     boolean isSwept() {
-        return merges.isWhole()
+        return controlPlane.isWhole()
                 && table.isPresent()
-                && serving().stream()
+                && controlPlane.serving().stream()
                         .allMatch(leader -> tombstones(leader, table.get().keyspace()).isEmpty());
     }
 
     /// Splits, merges, restarts the node, or steps the clock.
-    void disturb() {
-        merges.note();
+    void injectFault() {
+
         switch (random.nextInt(8)) {
             case 0, 1, 2 ->
                     table.ifPresent(current ->
-                            split(RegionHistory.key(current, random.nextInt(RegionHistory.KEYS))));
-            case 3, 4 -> merges.begin(random);
+                            controlPlane.split(
+                                    RegionHistory.key(
+                                            current, random.nextInt(RegionHistory.KEYS))));
+            case 3, 4 -> controlPlane.merge();
             case 5 -> {
                 nodes.crash(name);
                 nodes.restart(name);
@@ -346,17 +343,8 @@ final class SimulatedRegion extends ClusterRun implements ReplicaTables {
         }
     }
 
-    @Override
-    List<Replica> serving() {
-        return merges.serving();
-    }
-
     Replica holder(Bytes key) {
-        return leader(key).orElseThrow(() -> SimulatedRegions.failure("no leader"));
-    }
-
-    StorageService service() {
-        return nodes.service(name).orElseThrow();
+        return controlPlane.leader(key).orElseThrow(() -> SimulatedRegions.failure("no leader"));
     }
 
     long deadlineNanos() {

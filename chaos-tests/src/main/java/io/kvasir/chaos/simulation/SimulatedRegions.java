@@ -5,7 +5,6 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSettings;
-import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,10 +43,10 @@ final class SimulatedRegions {
     private int ids;
 
     /// Starts with an ordinary table in the first region.
-    SimulatedRegions(Seed seed) {
-        simulation = new Simulation(seed);
-        random = seed.random("regions");
-        history = new RegionHistory(seed.random("clients"), all);
+    SimulatedRegions(Simulation simulation) {
+        this.simulation = simulation;
+        random = simulation.random("regions");
+        history = new RegionHistory(simulation.random("clients"), all);
         for (String name : List.of("a", "b", "c", "d")) {
             all.add(new SimulatedRegion(name, simulation, this));
         }

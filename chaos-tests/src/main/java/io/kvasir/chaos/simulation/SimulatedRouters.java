@@ -43,7 +43,7 @@ final class SimulatedRouters {
                 new Region(
                         cluster.name,
                         cluster,
-                        new SimulatedBulkStorage(cluster, world),
+                        new RegionStorage(cluster, world),
                         new Jobs(new MemoryJobStore(), cluster::now),
                         Wire::new,
                         SETTLE_PERIOD);

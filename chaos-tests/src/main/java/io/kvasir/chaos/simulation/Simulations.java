@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.cluster.RunResult;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import java.util.ArrayList;
@@ -15,10 +16,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// A runner that plays worlds with one seed after another until a run fails.
+/// A runner that runs worlds with one seed after another until a run fails.
 public final class Simulations {
-    /// One in this many runs is repeated, and both must produce identical events. Transaction runs
-    /// are fast, so all of them are repeated.
+    /// One in this many runs is repeated, and both must produce identical events. All transaction
+    /// runs are repeated.
     private static final int TWICE_ONE_IN = 10;
 
     private static final double NANOS_PER_MINUTE = 60e9;
@@ -32,17 +33,17 @@ public final class Simulations {
         }
     }
 
-    /// @param seeds the number of seeds played, including the failed one
+    /// @param seeds the number of seeds run, including the failed one
     /// @param runs the number of runs, each of one world; some are repeated
     /// @param perMinute runs per minute
     public record Outcome(int seeds, int runs, double perMinute, Optional<Failure> failure) {}
 
     /// @param seeds the number of seeds; a single one is `base` itself, several are forked from it
-    /// @param worlds the worlds to play for each seed
+    /// @param worlds the worlds to run for each seed
     public static Outcome run(Seed base, int seeds, Set<World> worlds, int threads)
             throws InterruptedException {
         AtomicInteger next = new AtomicInteger();
-        AtomicInteger played = new AtomicInteger();
+        AtomicInteger completed = new AtomicInteger();
         AtomicInteger runs = new AtomicInteger();
         AtomicReference<@Nullable Failure> first = new AtomicReference<>();
         long start = System.nanoTime();
@@ -61,7 +62,7 @@ public final class Simulations {
                                                 seeds == 1 || number % TWICE_ONE_IN == 0,
                                                 runs)
                                         .ifPresent(f -> first.compareAndSet(null, f));
-                                played.incrementAndGet();
+                                completed.incrementAndGet();
                             }
                         }));
             }
@@ -74,7 +75,10 @@ public final class Simulations {
         }
         double minutes = (System.nanoTime() - start) / NANOS_PER_MINUTE;
         return new Outcome(
-                played.get(), runs.get(), runs.get() / minutes, Optional.ofNullable(first.get()));
+                completed.get(),
+                runs.get(),
+                runs.get() / minutes,
+                Optional.ofNullable(first.get()));
     }
 
     private static Optional<Failure> failure(
@@ -95,9 +99,9 @@ public final class Simulations {
 
     private static Optional<Failure> failure(
             World world, Seed seed, boolean twice, AtomicInteger runs) {
-        World.Played played = world.play(seed);
+        RunResult result = world.run(seed);
         runs.addAndGet(twice ? 2 : 1);
-        for (Map.Entry<String, Verdict> each : played.verdicts().entrySet()) {
+        for (Map.Entry<String, Verdict> each : result.verdicts().entrySet()) {
             switch (each.getValue()) {
                 case Verdict.Holds _ -> {}
                 case Verdict.Undecided(String reason) -> {
@@ -110,7 +114,7 @@ public final class Simulations {
                 }
             }
         }
-        return twice && !world.play(seed).trace().equals(played.trace())
+        return twice && world.run(seed).traceHash() != result.traceHash()
                 ? Optional.of(new Failure(seed, world + ": two runs of one seed differ", List.of()))
                 : Optional.empty();
     }

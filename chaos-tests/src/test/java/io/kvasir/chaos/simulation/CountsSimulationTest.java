@@ -10,15 +10,15 @@ class CountsSimulationTest {
     @Test
     void countsStayCorrectThroughSplitsCrashesAndElections() {
         for (long seed = 0; seed < 3; seed++) {
-            CountsRun run = new CountsRun(new Seed(seed));
-            assertThat(run.play()).as("seed %d", seed).isInstanceOf(Verdict.Holds.class);
-            assertThat(run.equality()).isInstanceOf(Verdict.Holds.class);
-            assertThat(run.faults()).isEmpty();
+            assertThat(new CountsRun(new Seed(seed)).run().failures())
+                    .as("seed %d", seed)
+                    .isEmpty();
         }
     }
 
     @Test
     void detectsLeadersThatLoseCounts() {
-        assertThat(new CountsRun(new Seed(0)).playWithLoss()).isInstanceOf(Verdict.Violated.class);
+        assertThat(new CountsRun(new Seed(0), false).run().verdicts().get("counts"))
+                .isInstanceOf(Verdict.Violated.class);
     }
 }

@@ -7,6 +7,7 @@ import io.kvasir.node.partition.ttl.ExpiryKey;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.ExpiryTimes;
 import io.kvasir.testkit.checker.Verdict;
+import io.kvasir.testkit.simulation.Simulation;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -15,16 +16,15 @@ class ExpirySimulationTest {
     @Test
     void deletesItemsOnlyAfterTheyExpire() {
         for (long seed = 0; seed < 3; seed++) {
-            ExpiryRun run = new ExpiryRun(new Seed(seed));
-            assertThat(run.play()).as("seed %d", seed).isInstanceOf(Verdict.Holds.class);
-            assertThat(run.equality()).isInstanceOf(Verdict.Holds.class);
-            assertThat(run.faults()).isEmpty();
+            assertThat(new ExpiryRun(new Seed(seed)).run().failures())
+                    .as("seed %d", seed)
+                    .isEmpty();
         }
     }
 
     @Test
     void deletesItemThatAnEarlierReleaseSweptPast() {
-        SimulatedRegions world = new SimulatedRegions(new Seed(1));
+        SimulatedRegions world = new SimulatedRegions(new Simulation(new Seed(1)));
         SimulatedRegion region = world.named("a");
         world.expires = false;
         world.rounds(20);
@@ -33,7 +33,8 @@ class ExpirySimulationTest {
         world.simulation.runFor(ExpiryTimes.DELETED_WITHIN);
         long step = ExpiryKey.lastOver(region.now().getEpochSecond());
         region.result(
-                region.serving()
+                region.controlPlane
+                        .serving()
                         .getFirst()
                         .proposer()
                         .submit((_, _, _) -> List.of(new ExpirySweep(step, step).mutation())));
@@ -48,6 +49,7 @@ class ExpirySimulationTest {
     void detectsNodesThatTrustClockOneDayAhead() {
         assertThat(LongStream.range(0, 10))
                 .anyMatch(seed ->
-                        new ExpiryRun(new Seed(seed), false).play() instanceof Verdict.Violated);
+                        new ExpiryRun(new Seed(seed), false).run().verdicts().get("expiry")
+                                instanceof Verdict.Violated);
     }
 }

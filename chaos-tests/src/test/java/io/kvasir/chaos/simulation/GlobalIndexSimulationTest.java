@@ -2,48 +2,42 @@ package io.kvasir.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.chaos.simulation.cluster.RunResult;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
 import io.kvasir.testkit.checker.Verdict;
 import java.time.Duration;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class GlobalIndexSimulationTest {
     @Test
     void indexMatchesTableAfterFaults() {
-        Seeds.each(
-                5,
-                seed -> {
-                    GlobalIndexRun run = new GlobalIndexRun(seed);
-                    assertThat(run.play()).isInstanceOf(Verdict.Holds.class);
-                    assertThat(run.reads()).isInstanceOf(Verdict.Holds.class);
-                    assertThat(run.equality()).isInstanceOf(Verdict.Holds.class);
-                    assertThat(run.faults()).isEmpty();
-                });
+        Seeds.each(5, seed -> assertThat(new GlobalIndexRun(seed).run().failures()).isEmpty());
     }
 
     /// With this seed, the partition splits before it has counts or rules.
     @Test
     void childReplicasAreEqualAfterEarlySplit() {
-        GlobalIndexRun run = new GlobalIndexRun(new Seed(0x2b70e1c83bf22604L));
-        assertThat(run.play()).isInstanceOf(Verdict.Holds.class);
-        assertThat(run.equality()).isInstanceOf(Verdict.Holds.class);
+        assertThat(new GlobalIndexRun(new Seed(0x2b70e1c83bf22604L)).run().failures()).isEmpty();
     }
 
     @Test
     void detectsStrongReadThatDoesNotWaitForIndex() {
-        long seed = 0;
-        GlobalIndexRun run;
-        do {
-            run = new GlobalIndexRun(new Seed(seed++), false);
-            run.play();
-        } while (run.reads() instanceof Verdict.Holds && seed < 20);
-        assertThat(run.reads()).isInstanceOf(Verdict.Violated.class);
+        assertThat(
+                        LongStream.range(0, 20)
+                                .anyMatch(seed ->
+                                        new GlobalIndexRun(new Seed(seed), false)
+                                                        .run()
+                                                        .verdicts()
+                                                        .get("index-reads")
+                                                instanceof Verdict.Violated))
+                .isTrue();
     }
 
     @Test
     void unresponsiveIndexPartitionDoesNotBlockOthers() {
-        GlobalIndexRun.Silence silence = new GlobalIndexRun(new Seed(1)).playSilence();
+        GlobalIndexRun.Silence silence = new GlobalIndexRun(new Seed(1)).runSilence();
         assertThat(silence.others()).isInstanceOf(Verdict.Holds.class);
         assertThat(silence.silent()).isInstanceOf(Verdict.Violated.class);
         assertThat(silence.afterwards()).isInstanceOf(Verdict.Holds.class);
@@ -51,8 +45,8 @@ class GlobalIndexSimulationTest {
 
     @Test
     void slowIndexAppliesBackpressureToWrites() {
-        GlobalIndexRun.Slowness slowness = new GlobalIndexRun(new Seed(1)).playSlowness();
-        assertThat(slowness.refused())
+        GlobalIndexRun.Slowness slowness = new GlobalIndexRun(new Seed(1)).runSlowness();
+        assertThat(slowness.rejected())
                 .isNotEmpty()
                 .allSatisfy(
                         message -> assertThat(message).contains("index2", "s behind its table"));
@@ -64,8 +58,8 @@ class GlobalIndexSimulationTest {
     /// its own.
     @Test
     void backfillLeavesHalfOfTheTimeToWriters() {
-        Duration alone = new GlobalIndexRun(new Seed(1)).playBackfill(4_000, false);
-        Duration beside = new GlobalIndexRun(new Seed(1)).playBackfill(4_000, true);
+        Duration alone = new GlobalIndexRun(new Seed(1)).runBackfill(4_000, false);
+        Duration beside = new GlobalIndexRun(new Seed(1)).runBackfill(4_000, true);
         assertThat(beside).isBetween(alone.multipliedBy(2), alone.multipliedBy(5));
     }
 
@@ -74,14 +68,13 @@ class GlobalIndexSimulationTest {
     void sameSeedGivesSameRun() {
         long seed = 0;
         GlobalIndexRun first = new GlobalIndexRun(new Seed(seed));
-        Verdict verdict = first.play();
-        while (first.merges() == 0) {
+        RunResult result = first.run();
+        while (first.controlPlane().merges() == 0) {
             first = new GlobalIndexRun(new Seed(++seed));
-            verdict = first.play();
+            result = first.run();
         }
         GlobalIndexRun second = new GlobalIndexRun(new Seed(seed));
-        assertThat(second.play()).isEqualTo(verdict);
-        assertThat(second.traceHash()).isEqualTo(first.traceHash());
-        assertThat(first.proposedSplits()).isPositive();
+        assertThat(second.run()).isEqualTo(result);
+        assertThat(first.controlPlane().splits()).isPositive();
     }
 }

@@ -10,24 +10,21 @@ class LocalIndexSimulationTest {
     @Test
     void localIndexMatchesItemsThroughSplitsAndMerges() {
         for (long seed = 0; seed < 3; seed++) {
-            LocalIndexRun run = new LocalIndexRun(new Seed(seed));
-            assertThat(run.play()).as("seed %d", seed).isInstanceOf(Verdict.Holds.class);
-            assertThat(run.equality()).isInstanceOf(Verdict.Holds.class);
-            assertThat(run.faults()).isEmpty();
+            assertThat(new LocalIndexRun(new Seed(seed)).run().failures())
+                    .as("seed %d", seed)
+                    .isEmpty();
         }
     }
 
     /// With this seed, a crash keeps a merge's first entry and loses the writes after it.
     @Test
     void crashAtMergeStartLeavesNoStalePointersOfNeighbour() {
-        LocalIndexRun run = new LocalIndexRun(new Seed(0x3841ccaf9d4231eaL));
-        assertThat(run.play()).isInstanceOf(Verdict.Holds.class);
-        assertThat(run.equality()).isInstanceOf(Verdict.Holds.class);
+        assertThat(new LocalIndexRun(new Seed(0x3841ccaf9d4231eaL)).run().failures()).isEmpty();
     }
 
     @Test
     void detectsItemMissingFromIndex() {
-        assertThat(new LocalIndexRun(new Seed(1), false).play())
+        assertThat(new LocalIndexRun(new Seed(1), false).run().verdicts().get("local-index"))
                 .isInstanceOf(Verdict.Violated.class);
     }
 }

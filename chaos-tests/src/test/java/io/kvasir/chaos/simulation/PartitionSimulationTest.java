@@ -2,20 +2,18 @@ package io.kvasir.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.chaos.simulation.cluster.RunResult;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
-import io.kvasir.testkit.checker.Checker;
 import io.kvasir.testkit.checker.Verdict;
-import io.kvasir.testkit.history.History;
 import io.kvasir.testkit.simulation.ClusterOptions;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Simulation tests of one partition. Clients write and read while replicas crash, are cut off from
 /// each other and lose their disks; the checkers then verify the clients' history.
 class PartitionSimulationTest {
-    private static final ClusterOptions ROUGH = PartitionRun.ROUGH;
-    private static final List<Checker> CHECKERS = PartitionRun.CHECKERS;
+    private static final ClusterOptions ROUGH = SimulatedNodes.ROUGH;
 
     @Test
     void historyIsLinearizableAndLosesNoAcknowledgedWrite() {
@@ -23,14 +21,8 @@ class PartitionSimulationTest {
                 8,
                 seed -> {
                     PartitionRun run = new PartitionRun(seed, ROUGH);
-                    History history = run.play();
-                    assertThat(run.faults()).isEmpty();
-                    assertThat(history.operations()).hasSizeGreaterThan(100);
-                    for (Checker checker : CHECKERS) {
-                        assertThat(checker.check(history))
-                                .as(checker.name())
-                                .isInstanceOf(Verdict.Holds.class);
-                    }
+                    assertThat(run.run().failures()).isEmpty();
+                    assertThat(run.history().operations()).hasSizeGreaterThan(100);
                 });
     }
 
@@ -41,8 +33,9 @@ class PartitionSimulationTest {
                 seed -> {
                     PartitionRun first = new PartitionRun(seed, ROUGH);
                     PartitionRun second = new PartitionRun(seed, ROUGH);
-                    assertThat(second.play().operations()).isEqualTo(first.play().operations());
-                    assertThat(second.traceHash()).isEqualTo(first.traceHash());
+                    assertThat(second.run()).isEqualTo(first.run());
+                    assertThat(second.history().operations())
+                            .isEqualTo(first.history().operations());
                 });
     }
 
@@ -51,7 +44,7 @@ class PartitionSimulationTest {
         int copies = 0;
         for (int i = 0; i < 20 && copies == 0; i++) {
             PartitionRun run = new PartitionRun(new Seed(i), ROUGH);
-            run.play();
+            run.run();
             copies += run.copies();
         }
         assertThat(copies).isPositive();
@@ -61,11 +54,9 @@ class PartitionSimulationTest {
     void detectsReadBarrierThatConfirmsNothing() {
         int caught = 0;
         for (int i = 0; i < 40 && caught == 0; i++) {
-            History history = new PartitionRun(new Seed(i), ROUGH.withFenceConfirmed(false)).play();
+            RunResult result = new PartitionRun(new Seed(i), ROUGH.withFenceConfirmed(false)).run();
             caught +=
-                    CHECKERS.stream().anyMatch(c -> c.check(history) instanceof Verdict.Violated)
-                            ? 1
-                            : 0;
+                    result.failures().stream().anyMatch(Verdict.Violated.class::isInstance) ? 1 : 0;
         }
         assertThat(caught).as("runs in which a stale read was found").isPositive();
     }

@@ -206,8 +206,11 @@ class RegionMembershipTest {
     }
 
     private void assertConverges(SimulatedRegion... survivors) {
-        assertThat(run.finish()).isInstanceOf(Verdict.Holds.class);
-        assertThat(run.faults()).isEmpty();
+        world.faulty = false;
+        world.heal();
+        run.settle();
+        assertThat(world.history.check(world.expires)).isInstanceOf(Verdict.Holds.class);
+        assertThat(run.errors()).isEmpty();
         if (survivors.length > 0) {
             assertThat(world.history.survivors()).containsExactly(survivors);
         }

@@ -12,13 +12,7 @@ import org.junit.jupiter.api.Test;
 class RegionSimulationTest {
     @Test
     void regionsConvergeOnTheHighestAcknowledgedWrites() {
-        Seeds.each(
-                4,
-                seed -> {
-                    RegionRun run = new RegionRun(seed);
-                    assertThat(run.play()).isInstanceOf(Verdict.Holds.class);
-                    assertThat(run.faults()).isEmpty();
-                });
+        Seeds.each(4, seed -> assertThat(new RegionRun(seed).run().failures()).isEmpty());
     }
 
     @Test
@@ -27,14 +21,19 @@ class RegionSimulationTest {
         assertThat(
                         runs(true)
                                 .anyMatch(run ->
-                                        run.play().holds()
+                                        run.run().failures().isEmpty()
                                                 && !run.differencesAfterLoss().isEmpty()))
                 .isTrue();
     }
 
     @Test
     void detectsTombstonesThatAreRemovedTooEarly() {
-        assertThat(runs(false).anyMatch(run -> run.play() instanceof Verdict.Violated)).isTrue();
+        assertThat(
+                        runs(false)
+                                .anyMatch(run ->
+                                        run.run().verdicts().get("convergence")
+                                                instanceof Verdict.Violated))
+                .isTrue();
     }
 
     private static Stream<RegionRun> runs(boolean keepsTombstones) {

@@ -2,6 +2,7 @@ package io.kvasir.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.chaos.simulation.cluster.RunResult;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
 import io.kvasir.testkit.checker.Verdict;
@@ -10,24 +11,18 @@ import org.junit.jupiter.api.Test;
 class StreamSimulationTest {
     @Test
     void readersReceiveEachChangeOnceAndInOrderUnderFaults() {
-        Seeds.each(
-                20,
-                seed -> {
-                    StreamRun run = new StreamRun(seed);
-                    assertThat(run.play()).isInstanceOf(Verdict.Holds.class);
-                    assertThat(run.equality()).isInstanceOf(Verdict.Holds.class);
-                    assertThat(run.faults()).isEmpty();
-                });
+        Seeds.each(20, seed -> assertThat(new StreamRun(seed).run().failures()).isEmpty());
     }
 
     @Test
     void detectsUnrecordedChange() {
-        assertThat(new StreamRun(new Seed(1), false).play()).isInstanceOf(Verdict.Violated.class);
+        assertThat(new StreamRun(new Seed(1), false).run().verdicts().get("stream-order"))
+                .isInstanceOf(Verdict.Violated.class);
     }
 
     @Test
     void eachReplicaKeepsOnlyLastExpiredChange() {
-        StreamRun.Kept kept = new StreamRun(new Seed(1)).playUntilTrimmed();
+        StreamRun.Kept kept = new StreamRun(new Seed(1)).runUntilTrimmed();
         assertThat(kept.before()).hasSize(3).allMatch(count -> count > 10);
         assertThat(kept.after()).containsExactly(1, 1, 1);
     }
@@ -36,13 +31,17 @@ class StreamSimulationTest {
     /// merged partition.
     @Test
     void readsKeysServedByTwoPartitionsOnce() {
-        assertThat(new StreamRun(new Seed(0x75c4ad1f33c61dbaL)).play())
+        assertThat(
+                        new StreamRun(new Seed(0x75c4ad1f33c61dbaL))
+                                .run()
+                                .verdicts()
+                                .get("stream-order"))
                 .isInstanceOf(Verdict.Holds.class);
     }
 
     @Test
     void clockThatIsAheadExpiresNoChange() {
-        StreamRun.Kept kept = new StreamRun(new Seed(1)).playWithClocksAhead();
+        StreamRun.Kept kept = new StreamRun(new Seed(1)).runWithClocksAhead();
         assertThat(kept.before()).allMatch(count -> count > 10);
         assertThat(kept.after()).isEqualTo(kept.before());
     }
@@ -52,14 +51,13 @@ class StreamSimulationTest {
     void sameSeedGivesSameRun() {
         long seed = 0;
         StreamRun first = new StreamRun(new Seed(seed));
-        Verdict verdict = first.play();
-        while (first.merges() == 0) {
+        RunResult result = first.run();
+        while (first.controlPlane().merges() == 0) {
             first = new StreamRun(new Seed(++seed));
-            verdict = first.play();
+            result = first.run();
         }
         StreamRun second = new StreamRun(new Seed(seed));
-        assertThat(second.play()).isEqualTo(verdict);
-        assertThat(second.traceHash()).isEqualTo(first.traceHash());
-        assertThat(first.proposedSplits()).isPositive();
+        assertThat(second.run()).isEqualTo(result);
+        assertThat(first.controlPlane().splits()).isPositive();
     }
 }

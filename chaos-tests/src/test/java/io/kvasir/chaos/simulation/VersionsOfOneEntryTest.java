@@ -2,6 +2,7 @@ package io.kvasir.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;

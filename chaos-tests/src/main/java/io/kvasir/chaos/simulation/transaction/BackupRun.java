@@ -10,6 +10,9 @@ import io.kvasir.archive.format.Cursor;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.format.Versions;
 import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.chaos.simulation.cluster.FaultPlan;
+import io.kvasir.chaos.simulation.cluster.RouterNetwork;
+import io.kvasir.chaos.simulation.cluster.SimulatedBulkStorage;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
@@ -24,6 +27,7 @@ import io.kvasir.jobs.backup.OnDemandBackups;
 import io.kvasir.jobs.backup.RecoveryJob;
 import io.kvasir.jobs.backup.RestorePoints;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -31,9 +35,12 @@ import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.Delete;
+import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.Put;
 import io.kvasir.proto.internal.v1.RestorePoint;
 import io.kvasir.proto.internal.v1.WriteOperation;
@@ -48,7 +55,6 @@ import io.kvasir.testkit.checker.Verdict;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,8 +67,8 @@ import java.util.stream.IntStream;
 /// A simulation of the real backup jobs over several days. Transactions span a table with recovery
 /// and one without, while partitions split, merge and change leaders. Workers die, or pause until
 /// others have taken over, and the object store fails. Every restore must equal the history of the
-/// items at its version. Deterministic for a given seed.
-public final class BackupRun {
+/// items at its version.
+public final class BackupRun extends TransactionScenario {
     private static final Table RECOVERED = table(1);
     private static final List<Table> TABLES = List.of(RECOVERED, table(2));
     private static final String ARCHIVE = "archive";
@@ -70,6 +76,12 @@ public final class BackupRun {
     private static final int PHASES = 4;
     private static final int STEPS = 12;
     private static final int OBJECT_BYTES = 400;
+    private static final int WORK_PAUSE_MS_MAX = 2_000;
+    private static final int DELAY_MS_MAX = 4;
+    private static final Duration RULES_PAUSE_MAX = Duration.ofMillis(300);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(13);
+    private static final RouterFaults ROUTER_FAULTS =
+            new RouterFaults(new RouterNetwork.Faults(0.01, 0.05, 0.01), 0.005, 0, 0);
     private static final Caller CALLER =
             Caller.anonymous("simulation", Deadline.after(1, TimeUnit.DAYS));
 
@@ -80,55 +92,41 @@ public final class BackupRun {
 
     private record Restored(RestorePoint point, Map<Bytes, List<Long>> items) {}
 
-    private final SimulatedLife life;
-    private final SimulatedWorld world;
-    private final SimulatedSource source;
+    private final SimulatedTables source = new SimulatedTables(this::delay);
+    private final FaultPlan faults = nodeFaults(PHASES + 1, STEPS, usual -> usual);
     private final BackupContext context;
     private final BackupStore store;
     private final RestorePoints points;
     private final List<Backup> backups = new ArrayList<>();
     private final List<Restored> restores = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
-    private List<TransactingClient> clients = List.of();
-    private boolean hasFaults;
     private boolean isPaused;
+    private boolean isDeleted;
 
     public BackupRun(Seed seed) {
-        var trouble =
-                new SimulatedLife.Trouble(
-                        new SimulatedNetwork.Faults(0.01, 0.05, 0.01),
-                        0.005,
-                        3 * SimulatedWorld.SECONDS,
-                        SimulatedWorld.SECONDS,
-                        0,
-                        0);
-        life =
-                new SimulatedLife(
-                        seed,
-                        trouble,
-                        2,
-                        /* keysPerPartition= */ 2,
-                        TABLES.stream()
-                                .flatMap(table ->
-                                        IntStream.range(0, KEYS_PER_TABLE)
-                                                .mapToObj(i -> key(table, "list-" + i)))
-                                .sorted()
-                                .toList());
-        world = life.world();
-        source = new SimulatedSource(world, life.map(), this::delay);
+        super(
+                seed,
+                ROUTER_FAULTS,
+                TABLES.stream()
+                        .flatMap(table ->
+                                IntStream.range(0, KEYS_PER_TABLE)
+                                        .mapToObj(i -> key(table, "list-" + i)))
+                        .sorted()
+                        .toList(),
+                /* keysPerPartition= */ 2);
         store =
                 new BackupStore(
                         new FailingObjectStore(
                                 new MemoryObjectStore(),
                                 this::delay,
-                                () -> hasFaults && world.chance(0.01)),
+                                () -> isFaulty() && chance(0.01)),
                         ArchiveKeys.NONE,
                         OBJECT_BYTES);
         context =
                 new BackupContext(
                         source,
-                        source,
-                        new Jobs(new MemoryJobStore(), () -> Instant.ofEpochMilli(world.wallMs())),
+                        new Storage(),
+                        new Jobs(new MemoryJobStore(), clocks::now),
                         new TreeMap<>(Map.of(ARCHIVE, store)),
                         seed.random("names"),
                         Duration.ofMillis(500));
@@ -152,43 +150,91 @@ public final class BackupRun {
         return GlobalKey.keyspaceRange(new KeyspaceId(table.getKeyspace()));
     }
 
-    /// All events in order; equal for identical runs.
-    public List<String> trace() {
-        return world.trace();
+    /// The bulk reads of the jobs.
+    private final class Storage extends SimulatedBulkStorage {
+        Storage() {
+            super(simulation, controlPlane, network, CALL_TIMEOUT);
+        }
+
+        @Override
+        protected boolean faultOneIn(int odds) {
+            return random.nextInt(odds) == 0;
+        }
+
+        @Override
+        protected void beforeRequest(KeyRange range) {
+            delay();
+            if (!source.has(GlobalKey.keyspaceOf(range.start()))) {
+                throw new RequestFailedException(
+                        ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
+            }
+        }
+
+        @Override
+        public List<LoadOutcome> replicate(
+                long generation, List<ItemRecord> records, Deadline deadline) {
+            throw new UnsupportedOperationException("archiving writes no items");
+        }
     }
 
-    public Verdict play() {
+    @Override
+    protected FaultPlan faults() {
+        return faults;
+    }
+
+    @Override
+    protected void start() {
+        super.start();
         source.put(new LiveTable(RECOVERED, 1, 1, ARCHIVE, List.of(), ""));
         source.put(new LiveTable(TABLES.getLast(), 1, 0, "", List.of(), ""));
+        repeat(RULES_PAUSE_MAX, () -> true, this::assignRules);
         RecoveryJob.wake(context.jobs(), source.find(RECOVERED.getName()).orElseThrow());
-        life.startFaults();
-        for (int phase = 0; phase < PHASES; phase++) {
-            phase();
-        }
-        deleteAndRestore();
-        for (Backup backup : backups) {
-            restore(RestoreSource.newBuilder().setBackupId(backup.getId()));
-        }
-        violations.addAll(ArchiveVerifier.verify(store, Optional.empty(), _ -> {}).problems());
-        world.skip(Duration.ofDays(3));
-        workUntil(
-                "the deleted table expires",
-                () -> context.jobs().list(RecoveryJob.KIND, "").isEmpty());
-        return verdict();
     }
 
-    /// Faults, then peace in which gaps must heal, then idle hours in which unarchived changes are
-    /// trimmed.
-    private void phase() {
-        hasFaults = true;
-        for (int step = 0; step < STEPS; step++) {
-            startClients();
-            attempt(world.chance(0.15) ? this::backUp : this::restoreRandomMoment);
-            work();
+    /// Partitions receive new rules one by one.
+    private void assignRules() {
+        List<Replica> leaders = controlPlane.serving();
+        if (!leaders.isEmpty()) {
+            source.assignRules(any(leaders));
         }
-        hasFaults = false;
-        workUntil("clients finish", () -> clients.stream().allMatch(TransactingClient::isDone));
-        world.runTo(world.now() + 30 * SimulatedWorld.SECONDS);
+    }
+
+    /// The last round deletes the table.
+    @Override
+    protected void startRound(int round) {
+        super.startRound(round);
+        if (round == PHASES) {
+            startClients(3, 6);
+            source.delete(RECOVERED);
+            isDeleted = true;
+        }
+    }
+
+    @Override
+    protected void afterFault(int step) {
+        if (!isDeleted) {
+            if (areClientsDone()) {
+                startClients(3, 6);
+            }
+            attempt(chance(0.15) ? this::backUp : this::restoreRandomMoment);
+        }
+        work();
+    }
+
+    @Override
+    protected boolean isFinished() {
+        return source.find(RECOVERED.getName()).isEmpty();
+    }
+
+    /// Gaps must heal. Idle hours follow, in which unarchived changes are trimmed.
+    @Override
+    protected void settle() {
+        workUntil("clients finish", this::areClientsDone);
+        super.settle();
+        if (isDeleted) {
+            workUntil("the deleted table is released", this::isFinished);
+            return;
+        }
         long written = lastWrite(RECOVERED);
         workUntil(
                 "archiving catches up",
@@ -198,26 +244,16 @@ public final class BackupRun {
                                                 .timeline()
                                                 .restorableEnd()
                                         >= written);
-        if (world.chance(0.5)) {
+        if (chance(0.5)) {
             putOrDelete();
+            simulation.runFor(TIMEOUT);
         }
-        world.skip(Duration.ofHours(world.between(2, 20)));
+        clocks.skip(Duration.ofHours(random.nextInt(2, 21)));
     }
 
-    private void startClients() {
-        if (clients.stream().allMatch(TransactingClient::isDone)) {
-            clients = life.startClients(3, 6);
-        }
-    }
-
-    private void deleteAndRestore() {
-        hasFaults = true;
-        startClients();
-        source.delete(RECOVERED);
-        workUntil(
-                "the deleted table is released", () -> source.find(RECOVERED.getName()).isEmpty());
-        hasFaults = false;
-        violations.addAll(life.end(0).apart());
+    @Override
+    protected void check(Map<String, Verdict> verdicts) {
+        violations.addAll(versions.inconsistent());
         if (restore(RestoreSource.newBuilder().setTable(RECOVERED.getName())).getVersion()
                 < lastWrite(RECOVERED)) {
             violations.add("the deleted table lacks its last write");
@@ -225,39 +261,47 @@ public final class BackupRun {
         for (int i = 0; i < STEPS; i++) {
             restoreRandomMoment();
         }
+        for (Backup backup : backups) {
+            restore(RestoreSource.newBuilder().setBackupId(backup.getId()));
+        }
+        violations.addAll(ArchiveVerifier.verify(store, Optional.empty(), _ -> {}).problems());
+        clocks.skip(Duration.ofDays(3));
+        workUntil(
+                "the deleted table expires",
+                () -> context.jobs().list(RecoveryJob.KIND, "").isEmpty());
+        verdicts.put("restores", verdict());
+        checkReplicas(verdicts);
     }
 
     private void delay() {
-        world.runTo(world.now() + world.between(0, 3 * SimulatedWorld.MILLIS));
-        if (!hasFaults) {
+        pause(DELAY_MS_MAX);
+        if (!isFaulty()) {
             return;
         }
-        if (world.chance(0.1)) {
+        if (chance(0.1)) {
             putOrDelete();
         }
-        if (world.chance(0.002)) {
+        if (chance(0.02)) {
+            faults.inject(random);
+        }
+        if (chance(0.002)) {
             throw new Death();
         }
-        if (!isPaused && world.chance(0.002)) {
-            world.note("a worker pauses");
+        if (!isPaused && chance(0.002)) {
+            simulation.trace("a worker pauses");
             isPaused = true;
-            world.runTo(world.now() + Lease.DURATION.toNanos());
+            simulation.runFor(Lease.DURATION);
             IntStream.range(0, 3).forEach(_ -> work());
             isPaused = false;
         }
     }
 
     private void putOrDelete() {
-        Bytes key =
-                key(
-                        TABLES.get(world.random().nextInt(TABLES.size())),
-                        "plain-" + world.random().nextInt(KEYS_PER_TABLE));
+        Bytes key = key(any(TABLES), "plain-" + random.nextInt(KEYS_PER_TABLE));
         WriteOperation.Builder write = WriteOperation.newBuilder().setKey(ItemCodec.toWire(key));
         Item item =
-                Item.of(
-                        "v",
-                        new AttributeValue.ListValue(List.of(AttributeValue.of(life.nextId()))));
-        if (world.chance(0.4)) {
+                Item.of("v", new AttributeValue.ListValue(List.of(AttributeValue.of(nextId()))));
+        if (chance(0.4)) {
             write.setDelete(Delete.getDefaultInstance());
         } else {
             write.setPut(
@@ -265,7 +309,7 @@ public final class BackupRun {
                             .setItem(ItemCodec.toBytes(item))
                             .setSizeBytes((int) ItemSize.of(item)));
         }
-        life.map().copy().floorEntry(key).getValue().write(write.build(), _ -> {}, _ -> {});
+        any(routers).write(write.build(), _ -> {});
     }
 
     private void work() {
@@ -279,7 +323,7 @@ public final class BackupRun {
                             .acquire(job)
                             .ifPresent(lease -> lease.run(_ -> quietly(handler, lease))));
         }
-        world.runTo(world.now() + world.between(0, 2 * SimulatedWorld.SECONDS));
+        pause(WORK_PAUSE_MS_MAX);
     }
 
     /// Retries after injected failures without logging them, and reports all others.
@@ -288,7 +332,7 @@ public final class BackupRun {
         try {
             return handler.run(lease);
         } catch (UncheckedIOException | RequestFailedException | LeaseLostException e) {
-            world.note("a job is retried");
+            simulation.trace("a job is retried");
         } catch (RuntimeException e) {
             violations.add("job " + lease.job() + " threw " + e);
         }
@@ -308,7 +352,7 @@ public final class BackupRun {
         try {
             action.run();
         } catch (Death | UncheckedIOException | RequestFailedException e) {
-            world.note("failed: " + e);
+            simulation.trace("failed: " + e);
         } catch (CorruptArchiveException e) {
             violations.add(e.toString());
         }
@@ -331,7 +375,7 @@ public final class BackupRun {
     }
 
     private long lastWrite(Table table) {
-        return life.map().versions().all(range(table)).stream().reduce(0L, Math::max);
+        return versions.all(range(table)).stream().reduce(0L, Math::max);
     }
 
     /// Restores the latest state, or a time near a write in a window that the archive reports.
@@ -341,12 +385,10 @@ public final class BackupRun {
                 points.recoverable(RECOVERED.getName(), "").stream()
                         .flatMap(status -> status.getWindowsList().stream())
                         .toList();
-        List<Long> writes = life.map().versions().all(range(RECOVERED));
-        if (!windows.isEmpty() && !writes.isEmpty() && world.chance(0.7)) {
-            RecoveryWindow window = windows.get(world.random().nextInt(windows.size()));
-            long nearMs =
-                    Versions.millis(writes.get(world.random().nextInt(writes.size())))
-                            - world.between(0, 1);
+        List<Long> writes = versions.all(range(RECOVERED));
+        if (!windows.isEmpty() && !writes.isEmpty() && chance(0.7)) {
+            RecoveryWindow window = any(windows);
+            long nearMs = Versions.millis(any(writes)) - random.nextInt(2);
             wanted.setTimeMs(Math.clamp(nearMs, window.getFromMs(), window.getToMs()));
         }
         restore(wanted);
@@ -359,21 +401,17 @@ public final class BackupRun {
         ByteString after = ByteString.EMPTY;
         for (boolean hasMore = true; hasMore; ) {
             try (Cursor<ArchiveRecord> cursor = points.items(point, after)) {
-                while (cursor.hasNext() && world.chance(0.95)) {
+                while (cursor.hasNext() && chance(0.95)) {
                     ArchiveRecord item = cursor.next();
                     after = item.getKey();
                     items.put(
                             range(point.getTable()).start().concat(ItemCodec.fromWire(after)),
-                            TransactingClient.values(
-                                    io.kvasir.proto.internal.v1.StoredItem.newBuilder()
-                                            .setFound(true)
-                                            .setItem(item.getItem())
-                                            .build()));
+                            TransactingClient.values(ItemCodec.fromBytes(item.getItem())));
                 }
                 hasMore = cursor.hasNext();
             }
         }
-        world.note("restored " + point.getVersion() + " " + items.values());
+        simulation.trace("restored " + point.getVersion() + " " + items.values());
         restores.add(new Restored(point, items));
         return point;
     }
@@ -381,10 +419,7 @@ public final class BackupRun {
     /// Compares at the end, when every transaction has been resolved.
     private Verdict verdict() {
         for (Restored each : restores) {
-            var expected =
-                    life.map()
-                            .versions()
-                            .at(range(each.point().getTable()), each.point().getVersion());
+            var expected = versions.at(range(each.point().getTable()), each.point().getVersion());
             if (!expected.equals(each.items())) {
                 return new Verdict.Violated(
                         "a restore differs from the history at "

@@ -1,6 +1,10 @@
 package io.kvasir.chaos.simulation.transaction;
 
+import io.kvasir.chaos.simulation.cluster.Route;
+import io.kvasir.chaos.simulation.cluster.RouterNetwork;
 import io.kvasir.model.Bytes;
+import io.kvasir.testkit.simulation.Simulation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -15,11 +19,10 @@ import java.util.stream.IntStream;
 ///
 /// @param <O> the outcome for one key
 abstract class SimulatedCalls<O> {
-    private static final long PAUSE_NANOS_MAX = 100 * SimulatedWorld.MILLIS;
+    private static final long PAUSE_NANOS_MAX = Duration.ofMillis(100).toNanos();
 
-    private final SimulatedWorld world;
-    private final SimulatedRouter router;
-    private final SimulatedNetwork network;
+    final SimulatedRouter router;
+    final Simulation simulation;
     private final long deadline;
     private final long attemptNanos;
     private final IntFunction<Bytes> keys;
@@ -30,17 +33,15 @@ abstract class SimulatedCalls<O> {
     /// @param attemptNanos the timeout of one attempt
     /// @param outcomes one empty slot for each key
     SimulatedCalls(
-            SimulatedWorld world,
             SimulatedRouter router,
-            SimulatedNetwork network,
             long deadline,
             long attemptNanos,
             IntFunction<Bytes> keys,
             O[] outcomes,
             Consumer<List<O>> end) {
-        this.world = world;
+
         this.router = router;
-        this.network = network;
+        this.simulation = router.simulation;
         this.deadline = deadline;
         this.attemptNanos = attemptNanos;
         this.keys = keys;
@@ -49,26 +50,18 @@ abstract class SimulatedCalls<O> {
         this.open = outcomes.length;
     }
 
-    final SimulatedRouter router() {
-        return router;
-    }
-
     final void start() {
         dispatch(IntStream.range(0, outcomes.length).boxed().toList());
     }
 
     private void dispatch(List<Integer> pending) {
-        SequencedMap<Long, List<Integer>> groups = new LinkedHashMap<>();
+        SequencedMap<Route, List<Integer>> groups = new LinkedHashMap<>();
         for (int i : pending) {
-            groups.computeIfAbsent(partition(i).id().value(), _ -> new ArrayList<>()).add(i);
+            groups.computeIfAbsent(router.route(keys.apply(i)), _ -> new ArrayList<>()).add(i);
         }
         if (maySend(pending, groups.size())) {
-            groups.values().forEach(group -> send(partition(group.getFirst()), group));
+            groups.forEach(this::send);
         }
-    }
-
-    private SimulatedPartition partition(int i) {
-        return router.at(keys.apply(i));
     }
 
     /// Whether to send to this many partitions. If it returns false, it has completed the pending
@@ -78,48 +71,40 @@ abstract class SimulatedCalls<O> {
     }
 
     /// Sends a request using `exchange`.
-    abstract void send(SimulatedPartition partition, List<Integer> group);
+    abstract void send(Route route, List<Integer> group);
 
-    /// A single request and its response.
-    interface Exchange<A> {
-        void with(Consumer<A> answered);
-    }
-
-    final <A> void exchange(
-            String request, String answer, Exchange<A> call, Consumer<A> take, Runnable silent) {
-        boolean[] over = {false};
-        network.carry(
-                request,
-                () ->
-                        call.with(response ->
-                                network.carry(answer, once(over, () -> take.accept(response)))));
-        world.after(
-                Math.max(0, Math.min(attemptNanos, deadline - world.now())), once(over, silent));
-    }
-
-    private Runnable once(boolean[] over, Runnable what) {
-        return () -> {
-            if (!over[0] && !router.isDead()) {
-                over[0] = true;
-                what.run();
-            }
-        };
+    /// Makes one attempt. Unless the partition served it, the router's map is refreshed.
+    final <R> void exchange(RouterNetwork.Call<R> call, Consumer<R> received, Runnable timedOut) {
+        simulation.when(
+                router.scenario.network.send(call, attemptDeadline() - simulation.nanoTime()),
+                response -> {
+                    if (router.isDead()) {
+                        return;
+                    }
+                    if (response.map(call.errorOf())
+                            .filter(error -> error.getCode() == 0)
+                            .isEmpty()) {
+                        router.refreshMap();
+                    }
+                    response.ifPresentOrElse(received, timedOut);
+                });
     }
 
     /// The deadline of an attempt that starts now.
     final long attemptDeadline() {
-        return Math.min(deadline, world.now() + attemptNanos);
+        return Math.min(deadline, simulation.nanoTime() + attemptNanos);
     }
 
     /// Retries after a pause.
     ///
     /// @return false if the deadline would pass first
-    final boolean again(List<Integer> group) {
-        long pause = world.between(SimulatedWorld.MILLIS, PAUSE_NANOS_MAX);
-        if (world.now() + pause >= deadline) {
+    final boolean retry(List<Integer> group) {
+        long pause =
+                router.scenario.random().nextLong(Duration.ofMillis(1).toNanos(), PAUSE_NANOS_MAX);
+        if (simulation.nanoTime() + pause >= deadline) {
             return false;
         }
-        world.after(
+        simulation.scheduleNanos(
                 pause,
                 () -> {
                     if (!router.isDead()) {

@@ -1,7 +1,10 @@
 package io.kvasir.chaos.simulation.transaction;
 
+import io.kvasir.chaos.simulation.cluster.Route;
+import io.kvasir.chaos.simulation.cluster.RouterNetwork;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
 import io.kvasir.routing.execute.step.Step;
@@ -9,6 +12,7 @@ import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.StepPart;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.retry.RetryRules.Repeat;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,23 +20,16 @@ import java.util.function.Consumer;
 /// One protocol step, sent to all partitions that hold its parts and retried as in the routing
 /// core.
 final class SimulatedStep extends SimulatedCalls<StepOutcome> {
-    private static final long ATTEMPT_NANOS = 1_500 * SimulatedWorld.MILLIS;
+    private static final long ATTEMPT_NANOS = Duration.ofMillis(1_500).toNanos();
 
     private final Step step;
     private final List<StepPart> parts;
     private final boolean[] inDoubt;
 
     SimulatedStep(
-            SimulatedWorld world,
-            SimulatedRouter router,
-            SimulatedNetwork network,
-            Step step,
-            long deadline,
-            Consumer<List<StepOutcome>> end) {
+            SimulatedRouter router, Step step, long deadline, Consumer<List<StepOutcome>> end) {
         super(
-                world,
                 router,
-                network,
                 deadline,
                 ATTEMPT_NANOS,
                 i -> step.parts().get(i).key(),
@@ -53,22 +50,33 @@ final class SimulatedStep extends SimulatedCalls<StepOutcome> {
     }
 
     @Override
-    void send(SimulatedPartition partition, List<Integer> group) {
-        TransactRequest request = step.request(group.stream().map(parts::get).toList()).build();
-        String what =
+    void send(Route route, List<Integer> group) {
+        TransactRequest.Builder builder = step.request(group.stream().map(parts::get).toList());
+        TransactRequest request =
+                builder.setPartition(route.ref())
+                        .setWaits(builder.getWaits() && router.canWait(route))
+                        .build();
+        String name =
                 request.getStepCase()
                         + " "
                         + request.getTransaction().getNumber()
-                        + "/"
-                        + Integer.toHexString(request.getTransaction().getAttempt().hashCode())
-                        + " at "
-                        + partition.id();
-        this.<TransactResponse>exchange(
-                what,
-                "answer to " + what,
-                router().throttle().transact(partition, request),
-                response -> take(group, response),
-                () -> refused(group, failure(ErrorCode.OUTCOME_UNKNOWN)));
+                        + " in "
+                        + route.partition();
+        long sentNanos = simulation.nanoTime();
+        exchange(
+                new RouterNetwork.Call<>(
+                        route.node(),
+                        name,
+                        true,
+                        service -> router.throttle.transact(service, request),
+                        TransactResponse::getError),
+                response -> {
+                    if (simulation.nanoTime() - sentNanos >= LockQueue.WAIT_MAX.toNanos()) {
+                        simulation.count("a step outlasts the lock wait");
+                    }
+                    receive(group, response);
+                },
+                () -> retryOrFail(group, failure(ErrorCode.OUTCOME_UNKNOWN)));
     }
 
     private static RequestFailure failure(ErrorCode code) {
@@ -77,9 +85,9 @@ final class SimulatedStep extends SimulatedCalls<StepOutcome> {
                 : RequestFailure.of(code, "simulated");
     }
 
-    private void take(List<Integer> group, TransactResponse response) {
+    private void receive(List<Integer> group, TransactResponse response) {
         if (response.hasError()) {
-            refused(group, failure(ErrorCode.of(response.getError().getCode())));
+            retryOrFail(group, failure(ErrorCode.of(response.getError().getCode())));
             return;
         }
         for (int i = 0; i < group.size(); i++) {
@@ -93,16 +101,14 @@ final class SimulatedStep extends SimulatedCalls<StepOutcome> {
         }
     }
 
-    private void refused(List<Integer> group, RequestFailure failure) {
+    private void retryOrFail(List<Integer> group, RequestFailure failure) {
         if (failure.code().effect() == ErrorCode.Effect.UNKNOWN) {
             group.forEach(i -> inDoubt[i] = true);
         }
-        if (failure.code() == ErrorCode.WRONG_PARTITION) {
-            router().refreshMap();
-        }
+
         if (failure.throttling().isPresent()
                 || !RetryRules.mayRetry(failure, Repeat.SAFE)
-                || !again(group)) {
+                || !retry(group)) {
             group.forEach(i -> fail(i, failure));
         }
     }

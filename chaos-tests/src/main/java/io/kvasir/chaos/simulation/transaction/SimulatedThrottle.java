@@ -1,12 +1,13 @@
 package io.kvasir.chaos.simulation.transaction;
 
 import com.google.protobuf.ByteString;
-import io.kvasir.model.Bytes;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.node.service.Steps;
-import io.kvasir.proto.ItemCodec;
+import io.kvasir.node.service.StorageService;
+import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.ReadAdmission;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
@@ -14,10 +15,11 @@ import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
+import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 
 /// A throughput limit that throttles at random what a node's limits can throttle: single keys of a
 /// read, and the transaction steps that evaluate actions.
@@ -38,31 +40,33 @@ final class SimulatedThrottle {
     /// Steps are throttled less often than keys, so that most transactions still commit.
     private static final double STEPS_SHARE = 0.2;
 
-    private final SimulatedWorld world;
+    private final TransactionScenario scenario;
+    private final Simulation simulation;
     private final double probability;
 
-    /// @param probability the probability that a key of a read is throttled
-    SimulatedThrottle(SimulatedWorld world, double probability) {
-        this.world = world;
-        this.probability = probability;
+    SimulatedThrottle(TransactionScenario scenario, Simulation simulation) {
+        this.scenario = scenario;
+        this.simulation = simulation;
+        this.probability = scenario.routerFaults.throttling();
     }
 
     /// Reads the admitted keys. Neither the item nor the lock of a throttled key is read.
-    void read(SimulatedPartition partition, ReadRequest request, Consumer<ReadResponse> answer) {
-        List<Bytes> admitted = new ArrayList<>();
+    CompletableFuture<ReadResponse> read(StorageService service, ReadRequest request) {
+        KeysRead.Builder admitted = KeysRead.newBuilder();
         List<Integer> throttled = new ArrayList<>();
         for (ByteString key : request.getKeys().getKeysList()) {
-            if (request.getAdmission() != ReadAdmission.CONTINUATION && world.chance(probability)) {
-                world.note("a key is throttled at " + partition.id());
-                throttled.add(admitted.size() + throttled.size());
+            if (request.getAdmission() != ReadAdmission.CONTINUATION
+                    && scenario.chance(probability)) {
+                simulation.count("a key is throttled");
+                throttled.add(admitted.getKeysCount() + throttled.size());
             } else {
-                admitted.add(ItemCodec.fromWire(key));
+                admitted.addKeys(key);
             }
         }
-        partition.read(
-                admitted,
-                response ->
-                        answer.accept(response.hasError() ? response : with(throttled, response)));
+        CompletableFuture<ReadResponse> read =
+                SimulatedNodes.invoke(service::read, request.toBuilder().setKeys(admitted).build());
+        return read.thenApply(
+                response -> response.hasError() ? response : with(throttled, response));
     }
 
     private static ReadResponse with(List<Integer> throttled, ReadResponse response) {
@@ -71,15 +75,12 @@ final class SimulatedThrottle {
         return all.build();
     }
 
-    /// Decides once for each call, so that the network's duplicates of it agree. Otherwise the
-    /// sender could be told that a call had no effect while its duplicate commits, which a real
-    /// call, delivered at most once, rules out. Each retry is a new call.
-    SimulatedCalls.Exchange<TransactResponse> transact(
-            SimulatedPartition partition, TransactRequest request) {
-        if (!Steps.actionsOf(request).isEmpty() && world.chance(probability * STEPS_SHARE)) {
-            world.note("a step is throttled at " + partition.id());
-            return answer -> answer.accept(TransactResponse.newBuilder().setError(ERROR).build());
+    CompletableFuture<TransactResponse> transact(StorageService service, TransactRequest request) {
+        if (!Steps.actionsOf(request).isEmpty() && scenario.chance(probability * STEPS_SHARE)) {
+            simulation.count("a step is throttled");
+            return CompletableFuture.completedFuture(
+                    TransactResponse.newBuilder().setError(ERROR).build());
         }
-        return answer -> partition.transact(request, answer);
+        return SimulatedNodes.invoke(service::transact, request);
     }
 }

@@ -3,7 +3,7 @@ package io.kvasir.chaos.simulation.transaction;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
-import io.kvasir.node.partition.command.WriteOutcome;
+import io.kvasir.model.item.Item;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.TransactAction;
@@ -21,48 +21,40 @@ import io.kvasir.routing.transaction.TransactionOutcome;
 import io.kvasir.testkit.history.ListTransaction;
 import io.kvasir.testkit.history.ListTransaction.Ending;
 import io.kvasir.testkit.history.ListTransaction.Step;
+import io.kvasir.testkit.simulation.Simulation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// A client that appends to lists and reads them, one request at a time, and records the results.
 /// If the outcome of a transaction with a token is unknown, it retries through another router.
 final class TransactingClient {
-    private static final long DEADLINE_NANOS = 5 * SimulatedWorld.SECONDS;
-    private static final long WATCH_NANOS = 200 * SimulatedWorld.MILLIS;
+    private static final long DEADLINE_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long WATCH_NANOS = Duration.ofMillis(200).toNanos();
     private static final int CALLS_MAX = 4;
     private static final String APPEND = "SET #v = list_append(if_not_exists(#v, :none), :new)";
 
-    private final SimulatedWorld world;
-    private final SimulatedNetwork network;
+    private final TransactionScenario scenario;
+    private final Simulation simulation;
     private final Supplier<SimulatedRouter> routers;
-    private final List<Bytes> keys;
     private final int number;
-    private final LongSupplier ids;
-    private final List<ListTransaction> history;
     private int left;
 
-    /// @param routers supplies a live router for each call
+    /// @param routers supplies the router for each call
     TransactingClient(
-            SimulatedWorld world,
-            SimulatedNetwork network,
+            TransactionScenario scenario,
+            Simulation simulation,
             Supplier<SimulatedRouter> routers,
-            List<Bytes> keys,
             int number,
-            LongSupplier ids,
-            List<ListTransaction> history,
             int operations) {
-        this.world = world;
-        this.network = network;
+        this.scenario = scenario;
+        this.simulation = simulation;
         this.routers = routers;
-        this.keys = keys;
         this.number = number;
-        this.ids = ids;
-        this.history = history;
         this.left = operations;
     }
 
@@ -74,23 +66,23 @@ final class TransactingClient {
         if (left == 0) {
             return;
         }
-        double which = world.random().nextDouble();
+        double which = scenario.random().nextDouble();
         if (which < 0.6) {
-            transact(some(2 + world.random().nextInt(3)), world.chance(0.8));
+            transact(some(2 + scenario.random().nextInt(3)), scenario.chance(0.8));
         } else if (which < 0.7) {
-            read(some(2 + world.random().nextInt(2)), TransactingClient::snapshot);
+            read(some(2 + scenario.random().nextInt(2)), TransactingClient::snapshot);
         } else if (which < 0.9) {
-            read(some(world.chance(0.3) ? 1 : keys.size()), TransactingClient::batch);
+            read(some(scenario.chance(0.3) ? 1 : scenario.keys.size()), TransactingClient::batch);
         } else {
             write(some(1).getFirst());
         }
     }
 
     private List<Bytes> some(int count) {
-        List<Bytes> rest = new ArrayList<>(keys);
+        List<Bytes> rest = new ArrayList<>(scenario.keys);
         List<Bytes> some = new ArrayList<>();
         while (some.size() < count) {
-            some.add(rest.remove(world.random().nextInt(rest.size())));
+            some.add(rest.remove(scenario.random().nextInt(rest.size())));
         }
         return some;
     }
@@ -101,17 +93,20 @@ final class TransactingClient {
     }
 
     private void record(long id, List<Step> steps, long invokedNanos, Ending ending) {
-        world.note("transaction " + id + " " + ending);
-        history.add(new ListTransaction(id, number, steps, invokedNanos, world.now(), ending));
+        simulation.trace("transaction " + id + " " + ending);
+        scenario.history.add(
+                new ListTransaction(
+                        id, number, steps, invokedNanos, simulation.nanoTime(), ending));
     }
 
     private void proceed() {
         left--;
-        world.after(world.between(0, 20 * SimulatedWorld.MILLIS), this::next);
+        simulation.scheduleNanos(
+                scenario.random().nextLong(Duration.ofMillis(20).toNanos()), this::next);
     }
 
     void transact(List<Bytes> items, boolean withToken) {
-        long id = ids.getAsLong();
+        long id = scenario.nextId();
         List<StepPart> parts = new ArrayList<>();
         List<Step> steps = new ArrayList<>();
         for (Bytes key : items) {
@@ -127,8 +122,8 @@ final class TransactingClient {
         }
         Transaction transaction =
                 new Transaction(parts, withToken ? Optional.of("t" + id) : Optional.empty(), id);
-        world.note("transaction " + id + " on " + steps);
-        call(transaction, id, steps, world.now(), 1, false);
+        simulation.trace("transaction " + id + " on " + steps);
+        call(transaction, id, steps, simulation.nanoTime(), 1, false);
     }
 
     /// @param doubted whether an earlier call may have had an effect
@@ -152,22 +147,22 @@ final class TransactingClient {
                                     && transaction.token().isPresent()
                                     && calls < CALLS_MAX;
                     if (again) {
-                        world.after(
-                                world.between(0, SimulatedWorld.SECONDS),
+                        simulation.scheduleNanos(
+                                scenario.random().nextLong(Duration.ofSeconds(1).toNanos()),
                                 () -> call(transaction, id, steps, invokedNanos, calls + 1, true));
                     } else {
                         ended(id, steps, invokedNanos, ending);
                     }
                 };
         router.run(
-                router.coordinator().write(transaction),
-                world.now() + DEADLINE_NANOS,
+                router.coordinator.write(transaction),
+                simulation.nanoTime() + DEADLINE_NANOS,
                 outcome -> settle.accept(ending(outcome, doubted)));
         watch(router, over, () -> settle.accept(Ending.UNKNOWN));
     }
 
     private void watch(SimulatedRouter router, boolean[] over, Runnable dead) {
-        world.after(
+        simulation.scheduleNanos(
                 WATCH_NANOS,
                 () -> {
                     if (over[0]) {
@@ -207,61 +202,34 @@ final class TransactingClient {
                 WriteOperation.newBuilder()
                         .setKey(ItemCodec.toWire(key))
                         .setUpdate(Update.newBuilder().setExpression(expression));
-        if (world.chance(0.2)) {
+        if (scenario.chance(0.2)) {
             // A condition that becomes false as the list grows, or one that becomes true.
             operation.setCondition(
                     Expression.newBuilder()
                             .setText(
-                                    world.chance(0.5)
+                                    scenario.chance(0.5)
                                             ? "attribute_not_exists(#v) OR size(#v) < :most"
                                             : "size(#v) >= :most")
                             .putNames("#v", "v")
                             .putValues(
                                     ":most",
                                     ItemCodec.toWire(
-                                            AttributeValue.of(1L + world.random().nextInt(6)))));
+                                            AttributeValue.of(1L + scenario.random().nextInt(6)))));
         }
         return operation.build();
     }
 
-    /// A non-transactional write, sent once.
     private void write(Bytes key) {
-        long id = ids.getAsLong();
-        long invokedNanos = world.now();
+        long id = scenario.nextId();
+        long invokedNanos = simulation.nanoTime();
         List<Step> steps = List.of(new Step.Append(name(key), id));
-        boolean[] over = {false};
-        Consumer<Ending> settle =
-                ending -> {
-                    if (!over[0]) {
-                        over[0] = true;
-                        ended(id, steps, invokedNanos, ending);
-                    }
-                };
-        SimulatedPartition partition = routers.get().at(key);
-        WriteOperation operation = append(key, id);
-        network.carryOnce(
-                "WRITE " + id + " at " + partition.id(),
-                () ->
-                        partition.write(
-                                operation,
-                                result ->
-                                        settle.accept(
-                                                result.outcome() instanceof WriteOutcome.Done
-                                                        ? Ending.COMMITTED
-                                                        : Ending.ABORTED),
-                                error ->
-                                        settle.accept(
-                                                ErrorCode.of(error.getCode()).effect()
-                                                                == ErrorCode.Effect.UNKNOWN
-                                                        ? Ending.UNKNOWN
-                                                        : Ending.ABORTED)));
-        world.after(SimulatedWorld.SECONDS, () -> settle.accept(Ending.UNKNOWN));
+        routers.get().write(append(key, id), ending -> ended(id, steps, invokedNanos, ending));
     }
 
     /// @param protocol yields the results in groups, each read at a single point in time
     private void read(
             List<Bytes> items, Function<List<KeyRead>, Protocol<List<List<Step>>>> protocol) {
-        long invokedNanos = world.now();
+        long invokedNanos = simulation.nanoTime();
         List<KeyRead> reads =
                 items.stream()
                         .map(key -> new KeyRead(key, ReadOptions.STRONG, Optional.empty()))
@@ -273,11 +241,11 @@ final class TransactingClient {
                     if (!over[0]) {
                         over[0] = true;
                         groups.forEach(steps ->
-                                record(ids.getAsLong(), steps, invokedNanos, Ending.COMMITTED));
+                                record(scenario.nextId(), steps, invokedNanos, Ending.COMMITTED));
                         proceed();
                     }
                 };
-        router.run(protocol.apply(reads), world.now() + DEADLINE_NANOS, settle);
+        router.run(protocol.apply(reads), simulation.nanoTime() + DEADLINE_NANOS, settle);
         watch(router, over, () -> settle.accept(List.of()));
     }
 
@@ -303,18 +271,18 @@ final class TransactingClient {
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < reads.size(); i++) {
             if (outcomes.get(i) instanceof ReadOutcome.Done done) {
-                steps.add(new Step.ReadList(name(reads.get(i).key()), values(done.item())));
+                List<Long> list =
+                        done.item().getFound()
+                                ? values(ItemCodec.fromBytes(done.item().getItem()))
+                                : List.of();
+                steps.add(new Step.ReadList(name(reads.get(i).key()), list));
             }
         }
         return steps;
     }
 
-    static List<Long> values(io.kvasir.proto.internal.v1.StoredItem item) {
-        if (!item.getFound()) {
-            return List.of();
-        }
-        AttributeValue list = ItemCodec.fromBytes(item.getItem()).attributes().get("v");
-        return list instanceof AttributeValue.ListValue all
+    static List<Long> values(Item item) {
+        return item.get("v") instanceof AttributeValue.ListValue all
                 ? all.elements().stream()
                         .map(each -> ((AttributeValue.NumberValue) each).value().toString())
                         .map(Long::parseLong)

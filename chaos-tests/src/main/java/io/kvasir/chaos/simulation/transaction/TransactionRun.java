@@ -1,9 +1,12 @@
 package io.kvasir.chaos.simulation.transaction;
 
-import io.kvasir.chaos.simulation.transaction.SimulatedLife.Blow;
-import io.kvasir.chaos.simulation.transaction.SimulatedLife.End;
-import io.kvasir.chaos.simulation.transaction.SimulatedLife.Trouble;
-import io.kvasir.chaos.simulation.transaction.SimulatedNetwork.Faults;
+import io.kvasir.chaos.simulation.cluster.FaultPlan;
+import io.kvasir.chaos.simulation.cluster.RouterNetwork;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Serializability;
 import io.kvasir.testkit.checker.Verdict;
@@ -11,116 +14,166 @@ import io.kvasir.testkit.history.History;
 import io.kvasir.testkit.history.ListTransaction;
 import io.kvasir.testkit.history.ListTransaction.Ending;
 import io.kvasir.testkit.history.ListTransaction.Step;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /// A simulation of transactions. Messages are dropped, delayed and duplicated, requests are
 /// throttled, routers die, leaders change with entries in flight, and partitions split and merge.
 /// Transactions must stay atomic and strictly serializable, have one version each, and leave
-/// nothing behind. Deterministic for a given seed.
-public final class TransactionRun {
+/// nothing behind.
+public class TransactionRun extends TransactionScenario {
+    private static final int PARTITIONS = 3;
     private static final int CLIENTS = 4;
     private static final int OPERATIONS = 6;
-    private static final int ROUTERS = 2;
+    private static final int STEPS = 100;
+    private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration TOKENS_EXPIRED = Duration.ofMinutes(11);
+
+    /// Longer than a recovery, which may write a record again, and than a sweep.
+    private static final Duration QUIET = Duration.ofSeconds(15);
 
     /// Keys per partition. With few, most transactions conflict. With many, several transactions
     /// hold locks in one partition at once.
     private static final int FEW_KEYS = 2;
 
     private static final int MANY_KEYS = 8;
-    private static final Trouble NO_TROUBLE = new Trouble(Faults.NONE, 0, 0, 0, 0, 0);
 
     /// Partly throttled reads meet the locks of several committed transactions. Random faults
     /// rarely produce that.
-    private static final Trouble LINGERING_LOCKS =
-            new Trouble(Faults.NONE, 0, 0, 0, 0.4, SimulatedWorld.SECONDS);
+    private static final RouterFaults LINGERING_LOCKS =
+            new RouterFaults(RouterNetwork.Faults.NONE, 0, 0.4, SECOND_NANOS);
 
-    private final End end;
+    private final int clients;
+    private final boolean hasNodeFaults;
+    private final int stepMsMax;
 
-    private TransactionRun(End end) {
-        this.end = end;
+    /// A run without faults, on few items.
+    TransactionRun(Seed seed, int clients) {
+        this(seed, RouterFaults.NONE, false, FEW_KEYS, clients);
     }
 
-    /// Runs the simulation for a seed to its end.
-    ///
-    /// @throws AssertionError if the run does not finish
+    private TransactionRun(
+            Seed seed,
+            RouterFaults routerFaults,
+            boolean hasNodeFaults,
+            int keysPerPartition,
+            int clients) {
+        super(
+                seed,
+                routerFaults,
+                IntStream.rangeClosed(1, PARTITIONS * keysPerPartition)
+                        .mapToObj(TransactionRun::key)
+                        .toList(),
+                keysPerPartition);
+        this.clients = clients;
+        this.hasNodeFaults = hasNodeFaults;
+        // Without lost messages, the clients finish within a second.
+        this.stepMsMax = 32 << random.nextInt(7);
+    }
+
+    /// Picks a rate for each kind of fault, which may be zero.
     public static TransactionRun of(Seed seed) {
-        RandomGenerator random = seed.random("trouble");
-        SimulatedLife life =
-                random.nextInt(4) == 0
-                        ? new SimulatedLife(seed, LINGERING_LOCKS, ROUTERS, MANY_KEYS)
-                        : new SimulatedLife(seed, trouble(random), ROUTERS, FEW_KEYS);
-        return new TransactionRun(life.run(CLIENTS, OPERATIONS));
-    }
-
-    /// Runs many clients on few items, without faults.
-    static TransactionRun contended(Seed seed) {
-        return new TransactionRun(
-                new SimulatedLife(seed, NO_TROUBLE, ROUTERS, FEW_KEYS)
-                        .run(4 * CLIENTS, OPERATIONS));
-    }
-
-    /// Runs two transactions on the same items and injects a fault into one.
-    ///
-    /// @param reached set to whether the router reached the step and the message was sent
-    static TransactionRun struck(Seed seed, Blow blow, boolean[] reached) {
-        return new TransactionRun(
-                new SimulatedLife(seed, NO_TROUBLE, ROUTERS, FEW_KEYS).struck(blow, reached));
-    }
-
-    /// Picks a rate for each kind of fault: none, moderate or high.
-    private static Trouble trouble(RandomGenerator random) {
-        return new Trouble(
-                new Faults(pick(random, 0.15), pick(random, 0.15), pick(random, 0.1)),
-                pick(random, 0.06),
-                random.nextInt(3) == 0
-                        ? 0
-                        : random.nextLong(3 * SimulatedWorld.SECONDS) + 1_000_000,
-                random.nextInt(3) == 0
-                        ? 0
-                        : random.nextLong(5 * SimulatedWorld.SECONDS) + 1_000_000,
-                pick(random, 0.6),
-                (long) pick(random, SimulatedWorld.SECONDS));
+        RandomGenerator random = seed.random("fault rates");
+        if (random.nextInt(4) == 0) {
+            return new TransactionRun(seed, LINGERING_LOCKS, false, MANY_KEYS, CLIENTS);
+        }
+        RouterFaults faults =
+                new RouterFaults(
+                        new RouterNetwork.Faults(
+                                pick(random, 0.15), pick(random, 0.15), pick(random, 0.1)),
+                        pick(random, 0.06),
+                        pick(random, 0.6),
+                        (long) pick(random, SECOND_NANOS));
+        return new TransactionRun(seed, faults, true, FEW_KEYS, CLIENTS);
     }
 
     private static double pick(RandomGenerator random, double most) {
         return random.nextInt(3) == 0 ? 0 : random.nextDouble() * most;
     }
 
-    /// All events in order; equal for identical runs.
-    public List<String> trace() {
-        return end.trace();
+    private static Bytes key(int number) {
+        return GlobalKey.of(new KeyspaceId(number), Bytes.utf8("item-" + number), Bytes.EMPTY);
+    }
+
+    @Override
+    protected FaultPlan faults() {
+        return nodeFaults(1, STEPS, usual -> hasNodeFaults && random.nextInt(4) > 0 ? usual : 0);
+    }
+
+    @Override
+    protected void startRound(int round) {
+        super.startRound(round);
+        startClients(clients, OPERATIONS);
+    }
+
+    @Override
+    protected void afterFault(int step) {
+        pause(stepMsMax);
+    }
+
+    @Override
+    protected boolean isFinished() {
+        return areClientsDone();
+    }
+
+    @Override
+    protected void check(Map<String, Verdict> verdicts) {
+        verdicts.put("transactions", verdict());
+        checkReplicas(verdicts);
+    }
+
+    /// The number of tokens that the sweeps leave after their retention.
+    long expiredTokens() {
+        simulation.runFor(QUIET);
+        clocks.skip(TOKENS_EXPIRED);
+        simulation.runFor(QUIET);
+        return tokens().count();
     }
 
     /// Whether every transaction was applied completely or not at all, in an order that explains
     /// the reads, and left no locks or records.
-    public Verdict verdict() {
-        for (ListTransaction transaction : end.history()) {
-            if (!isWhole(transaction)) {
+    private Verdict verdict() {
+        TreeMap<String, List<Long>> lists = new TreeMap<>();
+        Map<Bytes, StoredItem> items = storedItems(KeyRange.ALL);
+        for (Bytes key : keys) {
+            StoredItem item = items.get(key);
+            lists.put(
+                    TransactingClient.name(key),
+                    item == null ? List.of() : TransactingClient.values(attributes(item)));
+        }
+        for (ListTransaction transaction : history) {
+            if (!isAtomic(transaction, lists)) {
                 return new Verdict.Violated(
                         "a transaction was applied partially, twice, or contrary to its outcome",
-                        List.of(transaction.toString(), end.lists().toString()));
+                        List.of(transaction.toString(), lists.toString()));
             }
         }
-        if (!end.apart().isEmpty()) {
+        if (!versions.inconsistent().isEmpty()) {
             return new Verdict.Violated(
-                    "items of a transaction have several versions", end.apart());
+                    "items of a transaction have several versions", versions.inconsistent());
         }
-        if (end.locks() + end.unfinished() + end.tokens() > 0) {
+        long locks = locks();
+        long unfinished = unfinished();
+        long tokens = expiredTokens();
+        if (locks + unfinished + tokens > 0) {
             return new Verdict.Violated(
                     "left behind: %d locks, %d unfinished records, %d expired records"
-                            .formatted(end.locks(), end.unfinished(), end.tokens()),
+                            .formatted(locks, unfinished, tokens),
                     List.of());
         }
-        return new Serializability().check(History.ofTransactions(withFinalReading()));
+        return new Serializability().check(History.ofTransactions(withFinalRead(lists)));
     }
 
-    private List<ListTransaction> withFinalReading() {
-        List<ListTransaction> all = new ArrayList<>(end.history());
+    private List<ListTransaction> withFinalRead(Map<String, List<Long>> lists) {
+        List<ListTransaction> all = new ArrayList<>(history);
         long last = all.stream().mapToLong(ListTransaction::invokedNanos).max().orElse(0);
         List<Step> whole = new ArrayList<>();
-        end.lists().forEach((key, values) -> whole.add(new Step.ReadList(key, values)));
+        lists.forEach((key, values) -> whole.add(new Step.ReadList(key, values)));
         all.add(
                 new ListTransaction(
                         Long.MAX_VALUE, -1, whole, last + 1, last + 2, Ending.COMMITTED));
@@ -129,20 +182,20 @@ public final class TransactionRun {
 
     /// Whether all or none of a transaction was applied, in line with its outcome, and nothing
     /// twice.
-    private boolean isWhole(ListTransaction transaction) {
+    private static boolean isAtomic(ListTransaction transaction, Map<String, List<Long>> lists) {
         List<Step> appends =
                 transaction.steps().stream().filter(Step.Append.class::isInstance).toList();
-        long there =
+        long applied =
                 appends.stream()
                         .mapToLong(step ->
-                                end.lists().getOrDefault(step.key(), List.of()).stream()
+                                lists.getOrDefault(step.key(), List.of()).stream()
                                         .filter(value -> value == transaction.id())
                                         .count())
                         .sum();
         return switch (transaction.ending()) {
-            case COMMITTED -> there == appends.size();
-            case ABORTED -> there == 0;
-            case UNKNOWN -> there == 0 || there == appends.size();
+            case COMMITTED -> applied == appends.size();
+            case ABORTED -> applied == 0;
+            case UNKNOWN -> applied == 0 || applied == appends.size();
         };
     }
 }

@@ -1,5 +1,5 @@
-/// A deterministic, in-process simulation of the real coordinators, recoveries and partitions.
-/// Messages are dropped, delayed and duplicated, and routers die between any two steps.
+/// The simulations of transactions and backups: the real coordinators, recoveries and backup jobs
+/// on simulated nodes. Routers die between any two steps.
 @NullMarked
 package io.kvasir.chaos.simulation.transaction;
 

@@ -2,10 +2,13 @@ package io.kvasir.chaos.simulation.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.chaos.simulation.transaction.SimulatedLife.Blow;
+import io.kvasir.chaos.simulation.cluster.Route;
+import io.kvasir.chaos.simulation.cluster.RunResult;
+import io.kvasir.node.replica.Replica;
+import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
-import io.kvasir.testkit.checker.Verdict;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -21,21 +24,26 @@ class TransactionSimulationTest {
         Seeds.each(
                 RUNS,
                 seed -> {
-                    TransactionRun first = TransactionRun.of(seed);
-                    assertThat(TransactionRun.of(seed).trace())
+                    RunResult first = TransactionRun.of(seed).run();
+
+                    assertThat(first.failures()).isEmpty();
+                    assertThat(TransactionRun.of(seed).run())
                             .as("a second run of the same seed")
-                            .isEqualTo(first.trace());
-                    assertThat(first.verdict()).isInstanceOf(Verdict.Holds.class);
+                            .isEqualTo(first);
                 });
     }
 
     @Test
-    void throttlesKeysAndSteps() {
-        List<String> events = new ArrayList<>();
-        Seeds.eachFixed(5, seed -> events.addAll(TransactionRun.of(seed).trace()));
-        assertThat(events)
-                .anyMatch(line -> line.contains("a key is throttled"))
-                .anyMatch(line -> line.contains("a step is throttled"));
+    void throttlesSplitsAndMerges() {
+        List<TransactionRun> runs = new ArrayList<>();
+        Seeds.eachFixed(8, seed -> runs.add(TransactionRun.of(seed)));
+        runs.forEach(TransactionRun::run);
+
+        assertThat(runs)
+                .anyMatch(run -> run.simulation().countOf("a key is throttled") > 0)
+                .anyMatch(run -> run.simulation().countOf("a step is throttled") > 0)
+                .anyMatch(run -> run.controlPlane().splits() > 2)
+                .anyMatch(run -> run.controlPlane().merges() > 0);
     }
 
     @Test
@@ -43,11 +51,13 @@ class TransactionSimulationTest {
         Seeds.eachFixed(
                 5,
                 seed -> {
-                    TransactionRun run = TransactionRun.contended(seed);
-                    assertThat(run.verdict()).isInstanceOf(Verdict.Holds.class);
-                    assertThat(run.trace())
-                            .anyMatch(line -> line.contains(" waits at "))
-                            .noneMatch(line -> line.contains("a wait expires"));
+                    TransactionRun run = new TransactionRun(seed, 16);
+
+                    assertThat(run.run().failures()).isEmpty();
+                    assertThat(run.simulation().countOf("a node starts a timer"))
+                            .as("lock waits")
+                            .isPositive();
+                    assertThat(run.simulation().countOf("a step outlasts the lock wait")).isZero();
                 });
     }
 
@@ -61,16 +71,74 @@ class TransactionSimulationTest {
                         boolean changes = true;
                         for (int message = -1; changes; message++) {
                             for (int partition = 0; partition < 3; partition++) {
-                                boolean[] reached = new boolean[2];
-                                Blow blow = new Blow(death, message, partition);
-                                assertThat(TransactionRun.struck(seed, blow, reached).verdict())
-                                        .as("%s", blow)
-                                        .isInstanceOf(Verdict.Holds.class);
-                                dies = message >= 0 ? dies : reached[0];
-                                changes = reached[1];
+                                SingleFault run = new SingleFault(seed, death, message, partition);
+                                assertThat(run.run().failures())
+                                        .as(
+                                                "step %d, message %d, partition %d",
+                                                death, message, partition)
+                                        .isEmpty();
+                                dies = message >= 0 ? dies : death < 0 || run.routerDied;
+                                changes = message < run.messages;
                             }
                         }
                     }
                 });
+    }
+
+    /// Two transactions on the same items, with faults at given points.
+    private static final class SingleFault extends TransactionRun {
+        private final int deathStep;
+        private final int leaderMessage;
+        private final int partition;
+        boolean routerDied;
+        int messages;
+
+        /// @param deathStep the step at which the first transaction's router dies; -1 for none
+        /// @param leaderMessage the message before which a leader changes; -1 for none
+        /// @param partition the partition whose leader changes
+        SingleFault(Seed seed, int deathStep, int leaderMessage, int partition) {
+            super(seed, 0);
+            this.deathStep = deathStep;
+            this.leaderMessage = leaderMessage;
+            this.partition = partition;
+        }
+
+        @Override
+        protected void startRound(int round) {
+            network.observe(() -> {
+                if (isFaulty() && messages++ == leaderMessage) {
+                    changeLeader(controlPlane.serving().get(partition));
+                }
+            });
+            Iterator<SimulatedRouter> first = routers.iterator();
+            addClient(() -> first.hasNext() ? first.next() : routers.getLast(), 1)
+                    .transact(List.of(keys.get(0), keys.get(5)), true);
+            addClient(routers::getLast, 1)
+                    .transact(List.of(keys.get(5), keys.get(3), keys.get(0)), true);
+            await(this::areClientsDone, "the clients are not done");
+        }
+
+        private void changeLeader(Replica leader) {
+            String old = Route.to(leader).node();
+            assertThat(
+                            nodes.names.stream()
+                                    .anyMatch(node ->
+                                            !node.equals(old)
+                                                    && nodes.elect(leader.partition(), node)))
+                    .isTrue();
+        }
+
+        @Override
+        boolean dies(SimulatedRouter router, int step) {
+            boolean dies = isFaulty() && router == routers.getFirst() && step == deathStep;
+            routerDied |= dies;
+            return dies;
+        }
+
+        /// The random runs check this.
+        @Override
+        long expiredTokens() {
+            return 0;
+        }
     }
 }

@@ -1,6 +1,9 @@
-package io.kvasir.chaos.simulation;
+package io.kvasir.chaos.simulation.cluster;
 
+import io.grpc.stub.StreamObserver;
+import io.kvasir.model.Safeguard;
 import io.kvasir.model.cluster.Level;
+import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
@@ -20,33 +23,44 @@ import io.kvasir.node.service.DiskReads;
 import io.kvasir.node.service.OwnCluster;
 import io.kvasir.node.service.RequestMetrics;
 import io.kvasir.node.service.StorageService;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.runtime.limit.MemoryLimit;
-import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.simulation.ClusterOptions;
 import io.kvasir.testkit.simulation.SimulatedCluster;
 import io.kvasir.testkit.simulation.SimulatedServer;
 import io.kvasir.testkit.simulation.Simulation;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /// A set of simulated nodes that all replicate one partition and the partitions it splits into.
-final class SimulatedNodes {
-    static final PartitionId PARTITION = new PartitionId(7);
-    static final Duration SOON = Duration.ofSeconds(60);
+public final class SimulatedNodes {
+    /// A log that rejects and duplicates appends, loses track of their outcome, and is truncated
+    /// early.
+    public static final ClusterOptions ROUGH =
+            ClusterOptions.DEFAULT
+                    .withAppendShares(0.02, 0.02, 0.02)
+                    .withFlushes(Duration.ofMillis(300), 5)
+                    .withFenceConfirmed(!Safeguard.READ_FENCE.isOff())
+                    .withLogSynced(!Safeguard.LOG_SYNC.isOff());
+
+    public static final PartitionId PARTITION = new PartitionId(7);
+    public static final Duration SOON = Duration.ofSeconds(60);
     private static final GroupId GROUP = new GroupId(PARTITION.value());
     private static final Epoch EPOCH = new Epoch(1);
     private static final Duration TURN_DELAY_MAX = Duration.ofNanos(500_000);
@@ -62,10 +76,13 @@ final class SimulatedNodes {
     private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MESSAGE_DELAY = Duration.ofMillis(3);
 
-    final Simulation simulation;
-    final SimulatedCluster cluster;
-    final List<String> names;
-    final List<String> faults = new ArrayList<>();
+    public final Simulation simulation;
+    public final SimulatedCluster cluster;
+    public final List<String> names;
+
+    /// Fatal errors of nodes; each is a bug.
+    public final List<String> errors = new ArrayList<>();
+
     private final Function<String, ProposerClock> clocks;
     private final RandomGenerator random;
     private final TreeMap<String, MemoryDisk> disks = new TreeMap<>();
@@ -73,25 +90,28 @@ final class SimulatedNodes {
     private final TreeMap<String, StorageService> services = new TreeMap<>();
     private final TreeMap<String, IndexFences> fences = new TreeMap<>();
     private final MemoryDisk.Delay flushes;
+    private Level level = Level.OF_BUILD;
+    private Consumer<Mutation> observer = _ -> {};
     private int copies;
     private boolean takingIn;
 
-    SimulatedNodes(Seed seed, ClusterOptions options, String... names) {
-        this(seed, options, false, names);
+    /// Three nodes for one partition that does not split.
+    public SimulatedNodes(Simulation simulation, ClusterOptions options) {
+        this(simulation, options, false, _ -> right(simulation), "a", "b", "c");
+    }
+
+    /// Three nodes with a rough log, whose partitions may split.
+    public SimulatedNodes(Simulation simulation) {
+        this(simulation, _ -> right(simulation));
+    }
+
+    public SimulatedNodes(Simulation simulation, Function<String, ProposerClock> clocks) {
+        this(simulation, ROUGH, true, clocks, "a", "b", "c");
     }
 
     /// @param flushesAtOnce set if partitions split, because creating a child blocks on the disk
-    SimulatedNodes(Seed seed, ClusterOptions options, boolean flushesAtOnce, String... names) {
-        this(new Simulation(seed), options, flushesAtOnce, names);
-    }
-
-    private SimulatedNodes(
-            Simulation simulation, ClusterOptions options, boolean flushesAtOnce, String... names) {
-        this(simulation, options, flushesAtOnce, _ -> right(simulation), names);
-    }
-
     /// @param clocks supplies each node's clock
-    SimulatedNodes(
+    public SimulatedNodes(
             Simulation simulation,
             ClusterOptions options,
             boolean flushesAtOnce,
@@ -109,7 +129,7 @@ final class SimulatedNodes {
             members.add(cluster.start(name).member());
         }
         for (String name : names) {
-            disks.put(name, new MemoryDisk());
+            disks.put(name, newDisk());
             run(cluster.server(name)).found(PARTITION, EPOCH, KeyRange.ALL, members, false);
         }
     }
@@ -120,7 +140,12 @@ final class SimulatedNodes {
                 simulation::nanoTime, () -> simulation.clock().instant().toEpochMilli(), () -> 0);
     }
 
+    private MemoryDisk newDisk() {
+        return new MemoryDisk(mutation -> observer.accept(mutation));
+    }
+
     private Replicas run(SimulatedServer server) {
+        ProposerClock clock = clocks.apply(server.node());
         Replicas running =
                 new Replicas(
                         server.member().replica(),
@@ -131,11 +156,16 @@ final class SimulatedNodes {
                                 fence(server.node(), leader.value(), partition)
                                         .thenApply(index -> new LogPosition(0, index)),
                         (message, cause) ->
-                                faults.add(server.node() + ": " + message + ": " + cause),
+                                errors.add(server.node() + ": " + message + ": " + cause),
                         server.executor("proposers", TURN_DELAY_MAX),
-                        clocks.apply(server.node()),
-                        new ProposerMetrics(new SimpleMeterRegistry()),
-                        () -> Level.OF_BUILD,
+                        new ProposerClock(
+                                clock.nanos(),
+                                clock.wallMillis(),
+                                clock.expirySeconds(),
+                                clock.isSet(),
+                                new VirtualTimers(simulation)),
+                        new ProposerMetrics(new CompositeMeterRegistry()),
+                        () -> level,
                         server.executor("splits", SPLIT_DELAY_MAX),
                         server.executor("expiry", TURN_DELAY_MAX),
                         SplitSteps.NONE,
@@ -150,15 +180,52 @@ final class SimulatedNodes {
                         EVENTUAL_BOUND,
                         // All of them run on one thread.
                         Duration.ZERO,
-                        new RequestMetrics(new SimpleMeterRegistry()),
+                        new RequestMetrics(new CompositeMeterRegistry()),
                         new CapacityMeters(
-                                new SimpleMeterRegistry(), simulation::nanoTime, () -> {}),
+                                new CompositeMeterRegistry(), simulation::nanoTime, () -> {}),
                         new MemoryLimit(Long.MAX_VALUE),
                         (leader, wanted, nanosMax) ->
                                 fencesOf(server.node()).pass(leader, wanted, nanosMax),
-                        simulation::nanoTime,
+                        clock.nanos(),
                         () -> Runnable::run));
         return running;
+    }
+
+    /// The cluster feature version.
+    public Level level() {
+        return level;
+    }
+
+    public void setLevel(Level newLevel) {
+        level = newLevel;
+    }
+
+    /// Reports every mutation that any replica writes to its store.
+    public void observeWrites(Consumer<Mutation> newObserver) {
+        observer = newObserver;
+    }
+
+    /// Calls a method of a node's service directly.
+    public static <Q, R> CompletableFuture<R> invoke(
+            BiConsumer<Q, StreamObserver<R>> method, Q request) {
+        CompletableFuture<R> response = new CompletableFuture<>();
+        method.accept(
+                request,
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(R value) {
+                        response.complete(value);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        response.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        return response;
     }
 
     private IndexFences fencesOf(String name) {
@@ -166,19 +233,19 @@ final class SimulatedNodes {
     }
 
     /// Makes readers of global indexes on a node wait for the given index feeds.
-    void fenceBy(String name, IndexFences indexes) {
+    public void fenceBy(String name, IndexFences indexes) {
         fences.put(name, indexes);
     }
 
     /// The initial partition.
-    Partition whole() {
+    public Partition whole() {
         List<ReplicaId> members =
                 names.stream().map(name -> cluster.server(name).member().replica()).toList();
         return new Partition(PARTITION, EPOCH, KeyRange.ALL, members, Optional.empty());
     }
 
     /// The service that handles router requests on a node, if the node is running.
-    Optional<StorageService> service(String name) {
+    public Optional<StorageService> service(String name) {
         return Optional.ofNullable(services.get(name)).filter(_ -> isRunning(name));
     }
 
@@ -190,60 +257,59 @@ final class SimulatedNodes {
         return disk;
     }
 
-    private CopySource copiesFor(SimulatedServer taker) {
+    private CopySource copiesFor(SimulatedServer receiver) {
         return (node, partition, appliedIndexMin, reader) -> {
-            Optional<Replica> source = replica(node.value(), partition);
-            if (source.isEmpty() || !cluster.canReach(node.value(), taker.node())) {
-                throw new IOException(node + " is out of reach");
-            }
-            try {
-                boolean sent =
-                        ReplicaExport.run(
-                                source.get().store(),
-                                appliedIndexMin,
-                                chunk -> {
-                                    try {
-                                        reader.accept(chunk);
-                                        return true;
-                                    } catch (IOException e) {
-                                        throw new UncheckedIOException(e);
-                                    }
-                                });
-                if (!sent) {
-                    throw new IOException(node + " has not applied " + appliedIndexMin + " yet");
-                }
-            } catch (UncheckedIOException e) {
-                throw e.getCause();
-            }
+            sendSnapshot(reach(receiver, node, partition), appliedIndexMin, reader);
             copies++;
         };
     }
 
+    /// @throws IOException unless the replica is running and can send to the receiver
+    Replica reach(SimulatedServer receiver, NodeId node, PartitionId partition) throws IOException {
+        return replica(node.value(), partition)
+                .filter(_ ->
+                        receiver.isRunning() && cluster.canReach(node.value(), receiver.node()))
+                .orElseThrow(() -> new IOException(node + " is out of reach"));
+    }
+
+    /// Takes the whole snapshot first, because the store changes while a reader blocks.
+    static void sendSnapshot(Replica source, long appliedIndexMin, CopySource.ChunkReader reader)
+            throws IOException {
+        List<ReplicaChunk> chunks = new ArrayList<>();
+        if (!ReplicaExport.run(source.store(), appliedIndexMin, chunks::add)) {
+            throw new IOException("the source has not applied " + appliedIndexMin + " yet");
+        }
+        for (ReplicaChunk chunk : chunks) {
+            reader.accept(chunk);
+        }
+    }
+
     /// The request and the response are each delayed, and lost if the link is down at that time.
-    private CompletableFuture<Long> fence(String asker, String leader, PartitionId partition) {
+    private CompletableFuture<Long> fence(String caller, String leader, PartitionId partition) {
         CompletableFuture<Long> index = new CompletableFuture<>();
         simulation.schedule(FENCE_TIMEOUT, () -> lost(index));
         simulation.schedule(
                 MESSAGE_DELAY,
                 () -> {
-                    Optional<Replica> asked = replica(leader, partition);
-                    if (asked.isEmpty() || !cluster.canReach(asker, leader)) {
+                    Optional<Replica> replica = replica(leader, partition);
+                    if (replica.isEmpty() || !cluster.canReach(caller, leader)) {
                         lost(index);
                         return;
                     }
                     simulation.when(
-                            asked.get().log().readFence(),
+                            replica.get().log().readFence(),
                             result ->
                                     simulation.schedule(
                                             MESSAGE_DELAY,
-                                            () -> answer(index, result, asker, leader)));
+                                            () -> respond(index, result, caller, leader)));
                 });
         return index;
     }
 
-    private void answer(
-            CompletableFuture<Long> index, FenceResult result, String asker, String leader) {
-        if (result instanceof FenceResult.Passed(long applied) && cluster.canReach(leader, asker)) {
+    private void respond(
+            CompletableFuture<Long> index, FenceResult result, String caller, String leader) {
+        if (result instanceof FenceResult.Passed(long applied)
+                && cluster.canReach(leader, caller)) {
             index.complete(applied);
         } else {
             lost(index);
@@ -251,34 +317,39 @@ final class SimulatedNodes {
     }
 
     private static void lost(CompletableFuture<Long> index) {
-        index.completeExceptionally(new IOException("no leader answered"));
+        index.completeExceptionally(new IOException("no leader responded"));
     }
 
-    boolean isRunning(String name) {
+    public boolean isRunning(String name) {
         return cluster.server(name).isRunning();
     }
 
     /// Simulates cold caches: from now on, no stored data is in memory.
-    void haveColdDisks() {
+    public void haveColdDisks() {
         disks.values().forEach(MemoryDisk::cool);
     }
 
     /// The partition's replica on a node, if the node is running.
-    Optional<Replica> replica(String name) {
+    public Optional<Replica> replica(String name) {
         return replica(name, PARTITION);
     }
 
-    Optional<Replica> replica(String name, PartitionId partition) {
+    public Optional<Replica> replica(String name, PartitionId partition) {
         return held(name).map(held -> held.get(partition));
     }
 
     /// All replicas on a node, if the node is running.
-    Optional<Replicas> held(String name) {
+    public Optional<Replicas> held(String name) {
         return Optional.ofNullable(replicas.get(name)).filter(_ -> isRunning(name));
     }
 
+    /// Runs an action on the replicas of each running node.
+    public void onEachNode(Consumer<Replicas> action) {
+        names.forEach(name -> held(name).ifPresent(action));
+    }
+
     /// The replicas of all partitions that consider themselves leaders.
-    List<Replica> leaders() {
+    public List<Replica> leaders() {
         return names.stream()
                 .flatMap(name -> held(name).stream())
                 .flatMap(held -> held.all().stream())
@@ -287,39 +358,36 @@ final class SimulatedNodes {
     }
 
     /// The node whose replica leads in the highest term, if any.
-    Optional<String> leader() {
+    public Optional<String> leader() {
         return cluster.leader(GROUP).map(SimulatedServer::node);
     }
 
-    Optional<String> leader(PartitionId partition) {
+    public Optional<String> leader(PartitionId partition) {
         return cluster.leader(new GroupId(partition.value())).map(SimulatedServer::node);
     }
 
-    void elect(String name) {
-        elect(PARTITION, name);
-    }
-
-    void elect(PartitionId partition, String name) {
-        cluster.elect(new GroupId(partition.value()), name);
+    /// @return whether the node now leads the partition
+    public boolean elect(PartitionId partition, String name) {
+        return cluster.elect(new GroupId(partition.value()), name);
     }
 
     /// The number of replicas rebuilt from a snapshot.
-    int copies() {
+    public int copies() {
         return copies;
     }
 
-    void crash(String name) {
+    public void crash(String name) {
         cluster.crash(name);
         disk(name).crash(random);
     }
 
-    void restart(String name) {
+    public void restart(String name) {
         run(cluster.start(name)).openStored();
     }
 
     /// Restarts a crashed node on an empty disk, and has the leader add it under its new identity.
-    void restartWiped(String name) {
-        disks.put(name, new MemoryDisk());
+    public void restartWiped(String name) {
+        disks.put(name, newDisk());
         run(cluster.startWiped(name)).join(PARTITION, KeyRange.ALL);
         takeIn();
     }
@@ -354,17 +422,22 @@ final class SimulatedNodes {
     }
 
     /// Whether the group consists of the current nodes, and no membership change is in progress.
-    boolean isWhole() {
+    public boolean isWhole() {
         return !takingIn
                 && leader().flatMap(this::replica)
                         .map(leader -> leader.status().members().equals(members()))
                         .orElse(false);
     }
 
-    /// Heals all faults and waits until all replicas have applied the same entries.
-    void settle() {
+    /// Heals the network and restarts crashed nodes.
+    public void heal() {
         cluster.heal();
         names.stream().filter(name -> !isRunning(name)).forEach(this::restart);
+    }
+
+    /// Heals all faults and waits until all replicas have applied the same entries.
+    public void settle() {
+        heal();
         boolean settled = simulation.runUntil(() -> isWhole() && areEven() && isReady(), SOON);
         if (!settled) {
             throw new AssertionError(

@@ -1,4 +1,4 @@
-package io.kvasir.chaos.simulation;
+package io.kvasir.chaos.simulation.cluster;
 
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.ReplicaExport;
@@ -15,10 +15,10 @@ import java.util.TreeMap;
 
 /// A replica comparison that runs after writes have stopped. It uses snapshots, as the comparison
 /// in a real cluster does.
-final class SimulatedCopies {
-    private SimulatedCopies() {}
+public final class ReplicaComparison {
+    private ReplicaComparison() {}
 
-    static ReplicaChecksum checksum(String node, Replica replica) {
+    public static ReplicaChecksum checksum(String node, Replica replica) {
         ReplicaDigest digest = new ReplicaDigest();
         ReplicaExport.run(
                 replica.store(),
@@ -31,20 +31,21 @@ final class SimulatedCopies {
     }
 
     /// Whether all replicas of each partition hold the same data.
-    static Verdict equality(SimulatedNodes nodes) {
-        if (!nodes.simulation.runUntil(() -> areLevel(nodes), SimulatedNodes.SOON)) {
+    static Verdict equality(SimulatedNodes nodes, SimulatedControlPlane controlPlane) {
+        if (!nodes.simulation.runUntil(
+                () -> areAtOneIndex(nodes, controlPlane), SimulatedNodes.SOON)) {
             return new Verdict.Undecided("the replicas were never at one index");
         }
         List<ReplicaChecksum> checksums = new ArrayList<>();
-        for (Replica leader : SimulatedMerges.serving(nodes)) {
+        for (Replica leader : controlPlane.serving()) {
             replicas(nodes, leader)
                     .forEach((node, replica) -> checksums.add(checksum(node, replica)));
         }
         return new ReplicaEquality().check(History.of(List.of()).withChecksums(checksums));
     }
 
-    private static boolean areLevel(SimulatedNodes nodes) {
-        return SimulatedMerges.serving(nodes).stream()
+    private static boolean areAtOneIndex(SimulatedNodes nodes, SimulatedControlPlane controlPlane) {
+        return controlPlane.serving().stream()
                 .allMatch(leader ->
                         replicas(nodes, leader).values().stream()
                                         .map(replica -> replica.state().applied().index())

@@ -1,4 +1,4 @@
-package io.kvasir.chaos.simulation;
+package io.kvasir.chaos.simulation.cluster;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
@@ -8,6 +8,11 @@ import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.StagedCopy;
 import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreReader.Direction;
+import io.kvasir.node.store.StoreReader.Lookup;
+import io.kvasir.node.store.StoreReader.ScanEnd;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.node.store.StoreReader.Visitor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,6 +23,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -25,7 +31,13 @@ import java.util.random.RandomGenerator;
 /// does.
 final class MemoryDisk {
     private final TreeMap<PartitionId, Contents> partitions = new TreeMap<>();
+    private final Consumer<Mutation> observer;
     private boolean cold;
+
+    /// @param observer receives every mutation that is written
+    MemoryDisk(Consumer<Mutation> observer) {
+        this.observer = observer;
+    }
 
     /// Runs a flush's completion some time later.
     interface Delay {
@@ -112,7 +124,7 @@ final class MemoryDisk {
             if (contents == null) {
                 throw new IllegalStateException(partition + " has no store");
             }
-            return new Store(partition, contents, flushes, running, () -> cold);
+            return new Store(partition, contents, flushes, running, () -> cold, observer);
         }
 
         @Override
@@ -142,12 +154,14 @@ final class MemoryDisk {
             Contents contents,
             Delay flushes,
             BooleanSupplier running,
-            BooleanSupplier cold)
+            BooleanSupplier cold,
+            Consumer<Mutation> observer)
             implements PartitionStore {
 
         @Override
         public void write(List<Mutation> mutations) {
             contents.write(mutations);
+            mutations.forEach(observer);
         }
 
         @Override

@@ -1,8 +1,10 @@
 package io.kvasir.chaos.simulation.transaction;
 
+import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.node.partition.format.StoredItem;
+import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,25 +13,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// A record of the versions assigned to the items of each transaction, across all partitions.
-final class GivenVersions {
+final class VersionHistory {
     private final TreeMap<Long, TreeSet<Long>> byTransaction = new TreeMap<>();
 
     /// The lists of each item by version; a deletion is an empty list.
     private final TreeMap<Bytes, TreeMap<Long, List<Long>>> byKey = new TreeMap<>();
 
-    /// Records a stored item. Its last writer is the last element of its list.
-    void stored(Bytes key, Bytes value) {
-        if (Space.ITEM.holds(key)) {
-            List<Long> list = TransactingClient.values(SimulatedPartition.wire(key, value));
-            history(key).put(StoredItem.decode(key, value).version(), list);
-            byTransaction
-                    .computeIfAbsent(list.getLast(), _ -> new TreeSet<>())
-                    .add(StoredItem.decode(key, value).version());
-        }
-    }
-
-    void deleted(Bytes key, long version) {
-        if (Space.ITEM.holds(key)) {
+    /// Records a write to a store. An item's last writer is the last element of its list. A
+    /// deletion without a version is a merge's copy of one that was already recorded.
+    void record(Mutation mutation) {
+        if (mutation instanceof Mutation.Put(Bytes key, Bytes value) && Space.ITEM.holds(key)) {
+            StoredItem item = StoredItem.decode(key, value);
+            List<Long> list = TransactingClient.values(ClusterScenario.attributes(item));
+            history(key).put(item.version(), list);
+            byTransaction.computeIfAbsent(list.getLast(), _ -> new TreeSet<>()).add(item.version());
+        } else if (mutation instanceof Mutation.Delete(Bytes key, long version)
+                && Space.ITEM.holds(key)
+                && version != 0) {
             history(key).put(version, List.of());
         }
     }
@@ -60,13 +60,13 @@ final class GivenVersions {
     }
 
     /// The transactions whose items have more than one version.
-    List<String> apart() {
-        List<String> apart = new ArrayList<>();
+    List<String> inconsistent() {
+        List<String> inconsistent = new ArrayList<>();
         byTransaction.forEach((transaction, versions) -> {
             if (versions.size() > 1) {
-                apart.add("transaction " + transaction + " has the versions " + versions);
+                inconsistent.add("transaction " + transaction + " has the versions " + versions);
             }
         });
-        return apart;
+        return inconsistent;
     }
 }

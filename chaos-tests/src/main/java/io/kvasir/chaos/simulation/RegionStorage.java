@@ -1,0 +1,56 @@
+package io.kvasir.chaos.simulation;
+
+import io.grpc.Deadline;
+import io.kvasir.chaos.simulation.cluster.RouterNetwork;
+import io.kvasir.chaos.simulation.cluster.SimulatedBulkStorage;
+import io.kvasir.node.partition.command.CommandOutcome;
+import io.kvasir.node.partition.command.LoadCommand;
+import io.kvasir.node.proposer.Proposer;
+import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.proto.internal.v1.LoadOutcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+/// The bulk access to a simulated region. Calls are not retried.
+final class RegionStorage extends SimulatedBulkStorage {
+    private final SimulatedRegion region;
+    private final SimulatedRegions world;
+
+    RegionStorage(SimulatedRegion region, SimulatedRegions world) {
+        super(
+                world.simulation,
+                region.controlPlane,
+                new RouterNetwork(region.nodes),
+                Duration.ZERO);
+        this.region = region;
+        this.world = world;
+    }
+
+    @Override
+    protected boolean faultOneIn(int odds) {
+        return world.faultOneIn(odds);
+    }
+
+    @Override
+    public List<LoadOutcome> replicate(
+            long generation, List<ItemRecord> records, Deadline deadline) {
+        return world.deliver(
+                () -> records.stream().map(record -> load(generation, record)).toList());
+    }
+
+    private LoadOutcome load(long generation, ItemRecord record) {
+        LoadCommand command = LoadCommand.fromWire(record, OptionalLong.of(generation));
+        Proposer proposer = region.holder(command.key()).proposer();
+        CommandOutcome outcome =
+                region.result(proposer.load(List.of(command), region.deadlineNanos(), null))
+                        .getFirst();
+        if (!(outcome instanceof LoadCommand.Loaded(LoadOutcome loaded))) {
+            throw SimulatedRegions.failure(outcome.toString());
+        }
+        if (loaded == LoadOutcome.LOAD_APPLIED) {
+            world.history.applied(record);
+        }
+        return loaded;
+    }
+}
