@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation;
 
-import io.grpc.stub.StreamObserver;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeyRange;
@@ -13,7 +12,6 @@ import io.kvasir.proto.internal.v1.PassFeedRequest;
 import io.kvasir.proto.internal.v1.PassFeedResponse;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The read barrier of a global secondary index, passed for each table partition in turn through a
@@ -66,7 +64,7 @@ final class LaggingFence {
             service.ifPresent(leader ->
                     leader.passFeed(
                             request(partition, part),
-                            new Answered(response ->
+                            nodes.observer(response ->
                                     router.afterMessage(
                                             () -> once(over, () -> take(part, response))))));
         });
@@ -116,21 +114,5 @@ final class LaggingFence {
             version = 0;
             next();
         }
-    }
-
-    private record Answered(Consumer<PassFeedResponse> then)
-            implements StreamObserver<PassFeedResponse> {
-        @Override
-        public void onNext(PassFeedResponse response) {
-            then.accept(response);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            throw new IllegalStateException("a fence failed", failure);
-        }
-
-        @Override
-        public void onCompleted() {}
     }
 }

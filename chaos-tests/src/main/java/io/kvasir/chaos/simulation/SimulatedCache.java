@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation;
 
-import io.grpc.stub.StreamObserver;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
@@ -152,7 +151,7 @@ final class SimulatedCache implements ReplyCache.Environment {
             service.get()
                     .listChanged(
                             list.request(ref),
-                            observer(response ->
+                            nodes.observer(response ->
                                     router.afterMessage(() -> take(keys, part, response))));
         }
 
@@ -167,23 +166,6 @@ final class SimulatedCache implements ReplyCache.Environment {
                     .ifPresentOrElse(
                             this::send, () -> deliver(() -> result.complete(list.response(parts))));
         }
-    }
-
-    private <R> StreamObserver<R> observer(Consumer<R> receiver) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(R response) {
-                receiver.accept(response);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                nodes.errors.add("a poll failed: " + failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        };
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation;
 
-import io.grpc.stub.StreamObserver;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -135,7 +133,7 @@ final class SimulatedIndexPartitions implements IndexPartitions {
                         service ->
                                 service.feed(
                                         request,
-                                        new Answered(response ->
+                                        nodes.observer(response ->
                                                 later(() -> answer.complete(judged(response))))),
                         this::look);
     }
@@ -149,20 +147,5 @@ final class SimulatedIndexPartitions implements IndexPartitions {
             return Answer.REDIRECTED;
         }
         return Answer.FAILED;
-    }
-
-    private record Answered(Consumer<FeedResponse> then) implements StreamObserver<FeedResponse> {
-        @Override
-        public void onNext(FeedResponse response) {
-            then.accept(response);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            throw new IllegalStateException("a step failed", failure);
-        }
-
-        @Override
-        public void onCompleted() {}
     }
 }

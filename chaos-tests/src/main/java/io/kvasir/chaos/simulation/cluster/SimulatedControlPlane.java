@@ -144,7 +144,6 @@ public final class SimulatedControlPlane {
         Replica left = serving.get(at);
         Replica right = serving.get(at + 1);
         if (left.state().merging().isEmpty() && mayMerge(left, right)) {
-
             MergeWork work = mergeWork(left, MergeSteps.NONE);
             MergeTask task = new MergeTask(left.state().epoch(), descriptor(right), Long.MAX_VALUE);
             nodes.simulation.startThread(() -> {
@@ -253,7 +252,8 @@ public final class SimulatedControlPlane {
     }
 
     private void abort(Replica left, Replica right, Sealed seal) {
-        if (left.state().epoch().equals(seal.intoEpoch())) {
+        // A deposed leader may show an earlier epoch.
+        if (left.state().epoch().compareTo(seal.intoEpoch()) <= 0) {
             abandon(left, seal.intoEpoch());
         } else if (isBeside(right.state().range())) {
             MergeSteps unsealed =

@@ -71,8 +71,8 @@ public final class SimulatedNodes {
 
     private static final Duration FLUSH_DELAY = Duration.ofMillis(5);
     private static final Duration EVENTUAL_BOUND = Duration.ofMillis(500);
-    private static final Duration TAKE_IN_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration TAKE_IN_INTERVAL = Duration.ofMillis(200);
+    private static final Duration ADD_MEMBER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration ADD_MEMBER_INTERVAL = Duration.ofMillis(200);
     private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MESSAGE_DELAY = Duration.ofMillis(3);
 
@@ -91,18 +91,18 @@ public final class SimulatedNodes {
     private final TreeMap<String, IndexFences> fences = new TreeMap<>();
     private final MemoryDisk.Delay flushes;
     private Level level = Level.OF_BUILD;
-    private Consumer<Mutation> observer = _ -> {};
+    private Consumer<Mutation> writeObserver = _ -> {};
     private int copies;
-    private boolean takingIn;
+    private boolean isAddingMember;
 
     /// Three nodes for one partition that does not split.
     public SimulatedNodes(Simulation simulation, ClusterOptions options) {
-        this(simulation, options, false, _ -> right(simulation), "a", "b", "c");
+        this(simulation, options, false, _ -> correctClock(simulation), "a", "b", "c");
     }
 
     /// Three nodes with a rough log, whose partitions may split.
     public SimulatedNodes(Simulation simulation) {
-        this(simulation, _ -> right(simulation));
+        this(simulation, _ -> correctClock(simulation));
     }
 
     public SimulatedNodes(Simulation simulation, Function<String, ProposerClock> clocks) {
@@ -135,13 +135,13 @@ public final class SimulatedNodes {
     }
 
     /// A clock under which nothing expires.
-    private static ProposerClock right(Simulation simulation) {
+    private static ProposerClock correctClock(Simulation simulation) {
         return new ProposerClock(
                 simulation::nanoTime, () -> simulation.clock().instant().toEpochMilli(), () -> 0);
     }
 
     private MemoryDisk newDisk() {
-        return new MemoryDisk(mutation -> observer.accept(mutation));
+        return new MemoryDisk(mutation -> writeObserver.accept(mutation));
     }
 
     private Replicas run(SimulatedServer server) {
@@ -201,31 +201,37 @@ public final class SimulatedNodes {
     }
 
     /// Reports every mutation that any replica writes to its store.
-    public void observeWrites(Consumer<Mutation> newObserver) {
-        observer = newObserver;
+    public void observeWrites(Consumer<Mutation> observer) {
+        writeObserver = observer;
     }
 
     /// Calls a method of a node's service directly.
     public static <Q, R> CompletableFuture<R> invoke(
             BiConsumer<Q, StreamObserver<R>> method, Q request) {
         CompletableFuture<R> response = new CompletableFuture<>();
-        method.accept(
-                request,
-                new StreamObserver<>() {
-                    @Override
-                    public void onNext(R value) {
-                        response.complete(value);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        response.completeExceptionally(failure);
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                });
+        method.accept(request, new Observer<>(response::complete, response::completeExceptionally));
         return response;
+    }
+
+    /// An observer for a direct call, whose failure is a fatal error of the node.
+    public <R> StreamObserver<R> observer(Consumer<R> receiver) {
+        return new Observer<>(receiver, failure -> errors.add("a call failed: " + failure));
+    }
+
+    private record Observer<R>(Consumer<R> receiver, Consumer<Throwable> failed)
+            implements StreamObserver<R> {
+        @Override
+        public void onNext(R response) {
+            receiver.accept(response);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            failed.accept(failure);
+        }
+
+        @Override
+        public void onCompleted() {}
     }
 
     private IndexFences fencesOf(String name) {
@@ -389,30 +395,30 @@ public final class SimulatedNodes {
     public void restartWiped(String name) {
         disks.put(name, newDisk());
         run(cluster.startWiped(name)).join(PARTITION, KeyRange.ALL);
-        takeIn();
+        addMember();
     }
 
-    private void takeIn() {
-        takingIn = true;
+    private void addMember() {
+        isAddingMember = true;
         simulation.schedule(
-                TAKE_IN_INTERVAL,
+                ADD_MEMBER_INTERVAL,
                 () ->
                         leader().flatMap(this::replica)
-                                .ifPresentOrElse(this::takeInThrough, this::takeIn));
+                                .ifPresentOrElse(this::addMemberThrough, this::addMember));
     }
 
     /// A crashed leader never responds, so the request is retried after a timeout with the current
     /// leader.
-    private void takeInThrough(Replica leader) {
-        Simulation.Event again = simulation.schedule(TAKE_IN_TIMEOUT, this::takeIn);
+    private void addMemberThrough(Replica leader) {
+        Simulation.Event again = simulation.schedule(ADD_MEMBER_TIMEOUT, this::addMember);
         simulation.when(
                 leader.log().changeMembers(members()),
                 result -> {
                     again.cancel();
                     if (result instanceof MembershipResult.Done) {
-                        takingIn = false;
+                        isAddingMember = false;
                     } else {
-                        takeIn();
+                        addMember();
                     }
                 });
     }
@@ -423,7 +429,7 @@ public final class SimulatedNodes {
 
     /// Whether the group consists of the current nodes, and no membership change is in progress.
     public boolean isWhole() {
-        return !takingIn
+        return !isAddingMember
                 && leader().flatMap(this::replica)
                         .map(leader -> leader.status().members().equals(members()))
                         .orElse(false);
@@ -438,7 +444,8 @@ public final class SimulatedNodes {
     /// Heals all faults and waits until all replicas have applied the same entries.
     public void settle() {
         heal();
-        boolean settled = simulation.runUntil(() -> isWhole() && areEven() && isReady(), SOON);
+        boolean settled =
+                simulation.runUntil(() -> isWhole() && areAtOneIndex() && isReady(), SOON);
         if (!settled) {
             throw new AssertionError(
                     "the replicas did not become equal: "
@@ -450,7 +457,7 @@ public final class SimulatedNodes {
         return leader().flatMap(this::replica).map(r -> r.leadership().ready()).orElse(false);
     }
 
-    private boolean areEven() {
+    private boolean areAtOneIndex() {
         return names.stream()
                         .map(name -> replica(name).orElseThrow().state().applied())
                         .distinct()

@@ -75,6 +75,8 @@ public final class BackupRun extends TransactionScenario {
     private static final int KEYS_PER_TABLE = 5;
     private static final int PHASES = 4;
     private static final int STEPS = 12;
+    private static final int CLIENTS = 3;
+    private static final int OPERATIONS = 6;
     private static final int OBJECT_BYTES = 400;
     private static final int WORK_PAUSE_MS_MAX = 2_000;
     private static final int DELAY_MS_MAX = 4;
@@ -204,7 +206,7 @@ public final class BackupRun extends TransactionScenario {
     protected void startRound(int round) {
         super.startRound(round);
         if (round == PHASES) {
-            startClients(3, 6);
+            startClients(CLIENTS, OPERATIONS);
             source.delete(RECOVERED);
             isDeleted = true;
         }
@@ -214,7 +216,7 @@ public final class BackupRun extends TransactionScenario {
     protected void afterFault(int step) {
         if (!isDeleted) {
             if (areClientsDone()) {
-                startClients(3, 6);
+                startClients(CLIENTS, OPERATIONS);
             }
             attempt(chance(0.15) ? this::backUp : this::restoreRandomMoment);
         }

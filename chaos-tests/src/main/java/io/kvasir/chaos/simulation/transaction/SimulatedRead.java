@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /// A strongly consistent read of several items, grouped by partition, that resolves the values
 /// hidden by locks.
 final class SimulatedRead extends SimulatedCalls<ReadOutcome> {
-    private static final long ATTEMPT_NANOS = Duration.ofMillis(1_000).toNanos();
+    private static final long ATTEMPT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final List<KeyRead> reads;
 

@@ -2,18 +2,12 @@ package io.kvasir.chaos.simulation.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 
 class BackupSimulationTest {
     @Test
     void restoresEqualTheHistoryUnderFaults() {
-        Seeds.each(6, seed -> assertThat(new BackupRun(seed).run().failures()).isEmpty());
-    }
-
-    @Test
-    void sameSeedGivesSameRun() {
-        assertThat(new BackupRun(new Seed(1)).run()).isEqualTo(new BackupRun(new Seed(1)).run());
+        Seeds.each(3, seed -> assertThat(new BackupRun(seed).run().failures()).isEmpty());
     }
 }

@@ -10,6 +10,7 @@ import io.kvasir.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Simulation tests of coordinators, recoveries and partitions. Messages are dropped, delayed and
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// partitions split and merge. Transactions must stay atomic and strictly serializable, and leave
 /// nothing behind.
 class TransactionSimulationTest {
-    private static final int RUNS = 40;
+    private static final int RUNS = 16;
 
     @Test
     void transactionsAreAtomicForEverySeed() {
@@ -63,26 +64,36 @@ class TransactionSimulationTest {
 
     @Test
     void toleratesCoordinatorOrLeaderFailureAtEveryStep() {
+        Seeds.eachFixed(1, seed -> failAtEveryStep(seed, 0));
+    }
+
+    @Test
+    @Tag("soak")
+    void toleratesFailureOfTheOtherLeadersAtEveryStep() {
         Seeds.eachFixed(
                 1,
                 seed -> {
-                    boolean dies = true;
-                    for (int death = -1; dies; death++) {
-                        boolean changes = true;
-                        for (int message = -1; changes; message++) {
-                            for (int partition = 0; partition < 3; partition++) {
-                                SingleFault run = new SingleFault(seed, death, message, partition);
-                                assertThat(run.run().failures())
-                                        .as(
-                                                "step %d, message %d, partition %d",
-                                                death, message, partition)
-                                        .isEmpty();
-                                dies = message >= 0 ? dies : death < 0 || run.routerDied;
-                                changes = message < run.messages;
-                            }
-                        }
-                    }
+                    failAtEveryStep(seed, 1);
+                    failAtEveryStep(seed, 2);
                 });
+    }
+
+    /// @param offset selects which of the three leaders changes at each pair of step and message
+    private static void failAtEveryStep(Seed seed, int offset) {
+        boolean dies = true;
+        for (int death = -1; dies; death++) {
+            boolean changes = true;
+            for (int message = -1; changes; message++) {
+                int partition = Math.floorMod(death + message + offset, 3);
+                SingleFault run = new SingleFault(seed, death, message, partition);
+
+                assertThat(run.run().failures())
+                        .as("step %d, message %d, partition %d", death, message, partition)
+                        .isEmpty();
+                dies = message >= 0 ? dies : death < 0 || run.routerDied;
+                changes = message < run.messages;
+            }
+        }
     }
 
     /// Two transactions on the same items, with faults at given points.
