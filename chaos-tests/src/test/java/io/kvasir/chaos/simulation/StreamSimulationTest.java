@@ -32,7 +32,7 @@ class StreamSimulationTest {
     @Test
     void readsKeysServedByTwoPartitionsOnce() {
         assertThat(
-                        new StreamRun(new Seed(0x75c4ad1f33c61dbaL))
+                        new StreamRun(new Seed(1132))
                                 .run()
                                 .verdicts()
                                 .get("stream-order"))
