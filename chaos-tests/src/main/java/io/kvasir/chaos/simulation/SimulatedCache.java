@@ -5,6 +5,7 @@ import io.kvasir.cache.ChangeList;
 import io.kvasir.cache.ReplyCache;
 import io.kvasir.cache.ReplyCache.Hit;
 import io.kvasir.cache.Token;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -151,7 +152,7 @@ final class SimulatedCache implements ReplyCache.Environment {
             service.get()
                     .listChanged(
                             list.request(ref),
-                            observer(response ->
+                            nodes.observer(response ->
                                     router.afterMessage(() -> take(keys, part, response))));
         }
 
@@ -166,23 +167,6 @@ final class SimulatedCache implements ReplyCache.Environment {
                     .ifPresentOrElse(
                             this::send, () -> deliver(() -> result.complete(list.response(parts))));
         }
-    }
-
-    private <R> StreamObserver<R> observer(Consumer<R> receiver) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(R response) {
-                receiver.accept(response);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                nodes.faults.add("a poll failed: " + failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        };
     }
 
     @Override

@@ -1,10 +1,11 @@
 package io.kvasir.chaos.simulation;
 
-import io.grpc.stub.StreamObserver;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.node.feed.IndexPartitions;
+import io.kvasir.node.feed.IndexPartitions.Answer;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.replica.Replica;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -133,7 +133,7 @@ final class SimulatedIndexPartitions implements IndexPartitions {
                         service ->
                                 service.feed(
                                         request,
-                                        new Answered(response ->
+                                        nodes.observer(response ->
                                                 later(() -> answer.complete(judged(response))))),
                         this::look);
     }
@@ -147,20 +147,5 @@ final class SimulatedIndexPartitions implements IndexPartitions {
             return Answer.REDIRECTED;
         }
         return Answer.FAILED;
-    }
-
-    private record Answered(Consumer<FeedResponse> then) implements StreamObserver<FeedResponse> {
-        @Override
-        public void onNext(FeedResponse response) {
-            then.accept(response);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            throw new IllegalStateException("a step failed", failure);
-        }
-
-        @Override
-        public void onCompleted() {}
     }
 }

@@ -5,6 +5,7 @@ import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.proposer.Submission.Operation;
 import io.kvasir.node.queue.FairQueue;
 import io.kvasir.node.store.Mutation;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -25,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ProposalQueue {
     static final int OPERATIONS_MAX = 8192;
 
-    private static final Executor LOCK_TIMER =
-            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Duration LOCK_TIMER = Duration.ofMillis(50);
 
     private final FairQueue<Operation> arrivals =
             new FairQueue<>(OPERATIONS_MAX, operation -> operation.keyspace);
@@ -36,11 +36,13 @@ final class ProposalQueue {
     private final Deque<Operation> first = new ArrayDeque<>();
 
     private final LockQueue<Operation> parked = new LockQueue<>();
+    private final Timers timers;
     private final Runnable lockTimerFired;
     private boolean lockTimerRuns;
 
     /// @param lockTimerFired runs on a timer thread, and must make the loop call `onLockTimer`
-    ProposalQueue(Runnable lockTimerFired) {
+    ProposalQueue(Timers timers, Runnable lockTimerFired) {
+        this.timers = timers;
         this.lockTimerFired = lockTimerFired;
     }
 
@@ -129,7 +131,7 @@ final class ProposalQueue {
     private void startLockTimer() {
         if (!lockTimerRuns && !parked.isEmpty()) {
             lockTimerRuns = true;
-            LOCK_TIMER.execute(lockTimerFired);
+            timers.schedule(LOCK_TIMER, lockTimerFired);
         }
     }
 

@@ -16,6 +16,8 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.log.Burst;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -88,7 +90,7 @@ public final class Proposer {
         this.leaderClock = new LeaderClock(clock);
         this.metrics = metrics;
         this.level = level;
-        this.queue = new ProposalQueue(() -> post(new Event.LockTimer()));
+        this.queue = new ProposalQueue(clock.timers(), () -> post(new Event.LockTimer()));
         this.composer =
                 new EntryComposer(log, partition, queue, clock, leaderClock, metrics, level, sizes);
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,10 +24,12 @@ final class Responder {
 
     private final RequestMetrics metrics;
     private final ResponseMemory unsent;
+    private final LongSupplier nanos;
     private final Supplier<Executor> here;
 
     /// @param here returns an executor for the calling thread
-    Responder(RequestMetrics metrics, ResponseMemory unsent, Supplier<Executor> here) {
+    Responder(RequestMetrics metrics, ResponseMemory unsent, LongSupplier nanos, Supplier<Executor> here) {
+        this.nanos = nanos;
         this.metrics = metrics;
         this.unsent = unsent;
         this.here = here;
@@ -75,7 +78,7 @@ final class Responder {
 
     private <T> CompletableFuture<T> begin(Function<Caller, CompletableFuture<T>> work) {
         try {
-            return work.apply(Caller.current(here.get()));
+            return work.apply(Caller.current(here.get(), nanos));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -77,6 +77,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final BulkRequests bulk;
     private final ChangedKeys changedKeys;
     private final Responder responder;
+    private final LongSupplier nanos;
     private final Supplier<Executor> here;
 
     /// @param stalenessMax the default staleness bound of eventually consistent reads
@@ -84,7 +85,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     ///   elected
     /// @param responseMemory the memory limit for large unsent responses
     /// @param indexes the barrier for strongly consistent reads of global indexes
-    /// @param nanos the monotonic clock by which replicas measure staleness
+    /// @param nanos the monotonic clock by which replicas measure staleness and deadlines
     /// @param here returns an executor for the calling thread
     public StorageService(
             Replicas replicas,
@@ -112,7 +113,8 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.streams = new StreamReads(access, disk);
         this.bulk = new BulkRequests(access, disk);
         this.changedKeys = new ChangedKeys(access, nanos);
-        this.responder = new Responder(metrics, new ResponseMemory(responseMemory), here);
+        this.responder = new Responder(metrics, new ResponseMemory(responseMemory), nanos, here);
+        this.nanos = nanos;
         this.here = here;
     }
 
@@ -130,7 +132,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     @Override
     public void write(WriteRequest request, StreamObserver<WriteResponse> observer) {
-        write(request, observer, Caller.current(here.get()));
+        write(request, observer, Caller.current(here.get(), nanos));
     }
 
     private void write(
@@ -156,7 +158,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             return;
         }
         WriteManyResponder responses = new WriteManyResponder(count, observer);
-        Caller caller = Caller.current(Burst.passingOn(here.get()));
+        Caller caller = Caller.current(Burst.passingOn(here.get()), nanos);
         Burst.run(() -> {
             for (int i = 0; i < count; i++) {
                 WriteRequest each = request.getRequests(i);
