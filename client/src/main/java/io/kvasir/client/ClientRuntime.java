@@ -1,12 +1,12 @@
 package io.kvasir.client;
 
+import io.kvasir.cache.ReplyCache;
 import io.kvasir.client.transport.Failover;
 import io.kvasir.client.transport.InvalidatingTransport;
 import io.kvasir.client.transport.Retries;
 import io.kvasir.client.transport.Transport;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.Errors;
-import io.kvasir.cache.ReplyCache;
 import io.kvasir.routing.retry.Backoff;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.kvasir.client;
 import static io.kvasir.client.Blocking.await;
 
 import io.grpc.MethodDescriptor;
-import io.kvasir.cache.ReplyCache;
 import io.kvasir.client.transport.Connector;
 import io.kvasir.client.transport.Credentials;
 import io.kvasir.client.transport.Failover;
@@ -16,10 +15,6 @@ import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.v1.DescribeClusterResponse;
-import io.kvasir.routing.RoutingConfig;
-import io.kvasir.routing.RoutingCore;
-import io.kvasir.routing.events.RoutingEvents;
-import io.kvasir.routing.retry.Backoff;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

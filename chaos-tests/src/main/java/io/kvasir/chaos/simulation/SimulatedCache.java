@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation;
 
-import io.grpc.stub.StreamObserver;
 import io.kvasir.cache.ChangeList;
 import io.kvasir.cache.ReplyCache;
 import io.kvasir.cache.ReplyCache.Hit;

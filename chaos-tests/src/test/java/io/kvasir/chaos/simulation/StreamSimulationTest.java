@@ -31,11 +31,7 @@ class StreamSimulationTest {
     /// merged partition.
     @Test
     void readsKeysServedByTwoPartitionsOnce() {
-        assertThat(
-                        new StreamRun(new Seed(1132))
-                                .run()
-                                .verdicts()
-                                .get("stream-order"))
+        assertThat(new StreamRun(new Seed(1132)).run().verdicts().get("stream-order"))
                 .isInstanceOf(Verdict.Holds.class);
     }
 

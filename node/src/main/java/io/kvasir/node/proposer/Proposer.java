@@ -16,8 +16,6 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.log.Burst;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

@@ -28,7 +28,11 @@ final class Responder {
     private final Supplier<Executor> here;
 
     /// @param here returns an executor for the calling thread
-    Responder(RequestMetrics metrics, ResponseMemory unsent, LongSupplier nanos, Supplier<Executor> here) {
+    Responder(
+            RequestMetrics metrics,
+            ResponseMemory unsent,
+            LongSupplier nanos,
+            Supplier<Executor> here) {
         this.nanos = nanos;
         this.metrics = metrics;
         this.unsent = unsent;

@@ -1,10 +1,7 @@
 package io.kvasir.bench.cost;
 
-import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.runtime.file.FolderContent;
-import io.kvasir.runtime.file.FolderContent;
-import io.kvasir.cli.terminal.Screen;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
