@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.kvasir.chaos.cluster.Namespaces;
 import io.kvasir.chaos.fault.FaultKind;
-import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.run.BackendKind;
 import io.kvasir.chaos.run.Mutation;
 import io.kvasir.chaos.run.Mutations;
@@ -18,7 +18,7 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.launcher.RegionLinks;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.tls.TlsMaterial;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.testkit.Seed;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -174,7 +174,7 @@ public final class VerifyCommand implements Callable<Integer> {
             paramLabel = "DIR",
             description =
                     "Working directory of the local cluster (default: a temporary" + " directory).")
-    private @Nullable Path folder;
+    private @Nullable Path directory;
 
     @Option(names = "--keep", description = "Keep the cluster's data and logs.")
     private boolean keep;
@@ -235,13 +235,13 @@ public final class VerifyCommand implements Callable<Integer> {
         if (simulate) {
             return simulated();
         }
-        Path work = FolderContent.newFolder(folder, "kvasir-verify");
+        Path work = DirectoryContent.newDirectory(directory, "kvasir-verify");
         boolean passed = false;
         try {
             passed = (mutations || only != null) ? mutated(work) : verified(work);
         } finally {
             if (passed && !keep) {
-                FolderContent.delete(work);
+                DirectoryContent.delete(work);
             } else if (cluster == null) {
                 screen.err().println("data and logs of the cluster are in " + work);
             }
@@ -258,7 +258,7 @@ public final class VerifyCommand implements Callable<Integer> {
             Namespaces.missing()
                     .ifPresent(reason -> screen.err().println("no network faults: " + reason));
         }
-        Judgement judgement = new VerifyRun(options(work), log()).run();
+        Verdicts judgement = new VerifyRun(options(work), log()).run();
         print(judgement);
         return judgement.passes();
     }
@@ -366,12 +366,12 @@ public final class VerifyCommand implements Callable<Integer> {
                                         line));
     }
 
-    private void print(Judgement judgement) {
+    private void print(Verdicts judgement) {
         judgement
                 .verdicts()
                 .forEach((name, verdict) -> {
-                    screen.out().println(Judgement.line(name, verdict));
-                    Judgement.parts(verdict).forEach(part -> screen.out().println("  " + part));
+                    screen.out().println(Verdicts.line(name, verdict));
+                    Verdicts.parts(verdict).forEach(part -> screen.out().println("  " + part));
                 });
         screen.out().println(judgement.passes() ? "passed" : "NOT PASSED");
         screen.err().println("the report is " + report.resolve("index.html"));

@@ -81,7 +81,7 @@ public final class Kvasir {
         COMMANDS.put("operations", OperationsCommand.class);
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("export", ExportCommand.class);
-        COMMANDS.put("rehearse", RehearseCommand.class);
+        COMMANDS.put("rehearse", TrainingRunCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("help", HelpCommand.class);
     }

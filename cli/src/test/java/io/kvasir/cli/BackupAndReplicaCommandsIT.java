@@ -41,16 +41,16 @@ class BackupAndReplicaCommandsIT {
     private static final String OTHER = "eu-west-1";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static Path archive;
     private static RunningRegions regions;
 
     @BeforeAll
     static void start() throws IOException {
-        archive = folder.resolve("odd, name?");
+        archive = directory.resolve("odd, name?");
         regions =
                 RunningRegions.startNew(
-                        folder,
+                        directory,
                         2,
                         server -> {
                             if (server.role() == Role.NODE) {
@@ -155,10 +155,10 @@ class BackupAndReplicaCommandsIT {
         ok(HOME, "table replica add Carts " + OTHER);
         assertThat(ok(OTHER, "item get Carts a --strong")).contains("first");
 
-        KvasirProcess.ok("link", "cut", OTHER, "--dir=" + folder);
+        KvasirProcess.ok("link", "cut", OTHER, "--dir=" + directory);
         ok(OTHER, "item put Carts id=a state=second");
         assertThat(ok(HOME, "item get Carts a --strong")).contains("first");
-        KvasirProcess.ok("link", "heal", "--dir=" + folder);
+        KvasirProcess.ok("link", "heal", "--dir=" + directory);
 
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
@@ -174,11 +174,11 @@ class BackupAndReplicaCommandsIT {
     void listsConflictingIndexesUntilOneIsDeleted() {
         ok(HOME, "table create Parts -p id");
         ok(HOME, "table replica add Parts " + OTHER);
-        KvasirProcess.ok("link", "cut", OTHER, "--dir=" + folder);
+        KvasirProcess.ok("link", "cut", OTHER, "--dir=" + directory);
         ok(HOME, "index create Parts by-text=code");
         ok(OTHER, "index create Parts by-number=code:N");
         ok(HOME, "item put Parts id=a code=text");
-        KvasirProcess.ok("link", "heal", "--dir=" + folder);
+        KvasirProcess.ok("link", "heal", "--dir=" + directory);
 
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
@@ -209,9 +209,9 @@ class BackupAndReplicaCommandsIT {
         assertThat(run(HOME, "table replica add Slow --time-limit 0 " + OTHER).status())
                 .isEqualTo(2);
         ok(HOME, "table replica add Slow " + OTHER);
-        KvasirProcess.ok("link", "cut", OTHER, "--dir=" + folder);
+        KvasirProcess.ok("link", "cut", OTHER, "--dir=" + directory);
         Ran removal = run(OTHER, "table replica remove Slow --time-limit 1 " + OTHER);
-        KvasirProcess.ok("link", "heal", "--dir=" + folder);
+        KvasirProcess.ok("link", "heal", "--dir=" + directory);
 
         assertThat(removal.status()).as("%s", removal).isEqualTo(4);
         assertThat(removal.err()).contains("--time-limit");

@@ -48,7 +48,7 @@ class DisasterRecoveryIT {
     @AutoClose final ClusterLock lock = ClusterLock.acquire();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path dir;
 
     private final LoopbackPorts ports = new LoopbackPorts(new SplittableRandom());
     private final Map<String, List<Item>> acknowledged = new TreeMap<>();
@@ -108,7 +108,7 @@ class DisasterRecoveryIT {
 
     @Test
     @Tag("soak")
-    void givesUpKeysWithoutAReplicaOnlyWhenToldTo() throws IOException {
+    void abandonsKeysWithoutAReplicaOnlyOnRequest() throws IOException {
         start("first", new LocalLayout(1, 2, 1, 1, 0, 0, 0));
         createTables();
         assertThat(kvasir(0, "node drain node-2 --wait")).contains("holds no replica");
@@ -136,7 +136,7 @@ class DisasterRecoveryIT {
                                 .read()
                                 .filter(map -> map.getTablesCount() == 1)
                                 .isPresent());
-        Path oldMap = Files.copy(cache, folder.resolve("old-map"));
+        Path oldMap = Files.copy(cache, dir.resolve("old-map"));
         create("Later");
         write();
         int before = client.describeCluster().getPartitionsCount();
@@ -229,7 +229,7 @@ class DisasterRecoveryIT {
     }
 
     private void checkDebugBundle() throws IOException {
-        Path bundle = folder.resolve("bundle.zip");
+        Path bundle = dir.resolve("bundle.zip");
         kvasir(0, "cluster debug-bundle", bundle);
         try (FileSystem zip = FileSystems.newFileSystem(bundle);
                 Stream<Path> files = Files.walk(zip.getPath("/"))) {
@@ -257,7 +257,7 @@ class DisasterRecoveryIT {
     }
 
     private void start(String name, LocalLayout layout) {
-        cluster = LocalCluster.create(folder.resolve(name), layout, ports);
+        cluster = LocalCluster.create(dir.resolve(name), layout, ports);
         client = KvasirClient.builder().endpoints(cluster.endpoints()).timeout(TIMEOUT).build();
         cluster.server("router-1").change("archives", "main=" + archive().toUri());
         cluster.servers(ServerProcess.Role.NODE)
@@ -268,7 +268,7 @@ class DisasterRecoveryIT {
     }
 
     private Path archive() {
-        return folder.resolve("archive");
+        return dir.resolve("archive");
     }
 
     private void awaitHealthy() {
@@ -277,7 +277,7 @@ class DisasterRecoveryIT {
 
     private void wipe(ServerProcess server) throws IOException {
         server.kill();
-        Files.move(server.data(), folder.resolve("lost-" + server.name()));
+        Files.move(server.data(), dir.resolve("lost-" + server.name()));
     }
 
     private String keyspace(String table) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ErrorMessagesIT {
     private static final int WRONG_INPUT = 2;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void rejectsAPortInUse() throws Exception {
@@ -132,7 +132,7 @@ class ErrorMessagesIT {
 
     private LocalCluster cluster() {
         return LocalCluster.create(
-                folder, LocalLayout.of(1, 1, 1), new LoopbackPorts(new Random()));
+                directory, LocalLayout.of(1, 1, 1), new LoopbackPorts(new Random()));
     }
 
     private Ran local(String... arguments) {
@@ -140,7 +140,7 @@ class ErrorMessagesIT {
         all[0] = "local";
         System.arraycopy(arguments, 0, all, 1, arguments.length);
         all[all.length - 2] = "--dir";
-        all[all.length - 1] = folder.toString();
+        all[all.length - 1] = directory.toString();
         return KvasirProcess.run(all);
     }
 }

@@ -21,7 +21,7 @@ class WholeClusterIT {
     private static final long STOP_SECONDS_MAX = 60;
 
     @AutoClose final ClusterLock lock = ClusterLock.acquire();
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final LoopbackPorts ports = new LoopbackPorts(new SplittableRandom());
 
     @Test
@@ -31,7 +31,7 @@ class WholeClusterIT {
                 List.of(
                         "dev",
                         "--data",
-                        folder.resolve("data").toString(),
+                        directory.resolve("data").toString(),
                         "--grpc-port",
                         grpc,
                         "--http-port",
@@ -39,7 +39,7 @@ class WholeClusterIT {
                         "--dynamodb-port",
                         Integer.toString(ports.next()));
         String endpoint = "127.0.0.1:" + grpc;
-        Path log = folder.resolve("err");
+        Path log = directory.resolve("err");
         try (KvasirProcess cluster = KvasirProcess.start(log, dev)) {
             assertThat(cluster.awaitLine("Kvasir is ready")).contains("replication 3");
             KvasirProcess.ok(
@@ -110,7 +110,7 @@ class WholeClusterIT {
 
     @Test
     void localClusterSurvivesNodeKillAndRejoin() throws Exception {
-        String dir = folder.resolve("local").toString();
+        String dir = directory.resolve("local").toString();
         Ran up =
                 KvasirProcess.ok(
                         "local",
@@ -151,6 +151,6 @@ class WholeClusterIT {
         } finally {
             KvasirProcess.ok("local", "down", "--dir", dir, "--delete");
         }
-        assertThat(folder.resolve("local")).doesNotExist();
+        assertThat(directory.resolve("local")).doesNotExist();
     }
 }

@@ -106,10 +106,10 @@ final class BatchGetCall {
     /// Builds the next request from up to 100 pending keys, grouped by table and projection.
     private BatchGetItemRequest round() {
         SequencedMap<Part, List<Item>> parts = new LinkedHashMap<>();
-        int room = Limits.BATCH_GET_KEYS_MAX;
-        while (room > 0 && !waiting.isEmpty()) {
+        int remainingBytes = Limits.BATCH_GET_KEYS_MAX;
+        while (remainingBytes > 0 && !waiting.isEmpty()) {
             BatchGet.Keys keys = waiting.removeFirst();
-            int taken = Math.min(room, keys.keys().size());
+            int taken = Math.min(remainingBytes, keys.keys().size());
             if (taken < keys.keys().size()) {
                 waiting.addFirst(
                         new BatchGet.Keys(
@@ -120,7 +120,7 @@ final class BatchGetCall {
             parts.computeIfAbsent(
                             new Part(keys.table(), keys.projection()), part -> new ArrayList<>())
                     .addAll(keys.keys().subList(0, taken));
-            room -= taken;
+            remainingBytes -= taken;
         }
         BatchGetItemRequest.Builder wire =
                 BatchGetItemRequest.newBuilder().setReplyBytesMax(Connector.MESSAGE_BYTES_MAX);

@@ -13,7 +13,7 @@ import io.kvasir.proto.v1.BatchWriteItemRequest;
 import io.kvasir.proto.v1.BatchWriteItemResponse;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +30,8 @@ final class BatchWriteCall {
             io.kvasir.proto.v1.BatchWrite wire,
             int attempts,
             boolean mayHaveHadEffect) {
-        Repeat repeat() {
-            return wire.getClientRequestToken().isEmpty() ? Repeat.UNSAFE : Repeat.SAFE;
+        Idempotency repeat() {
+            return wire.getClientRequestToken().isEmpty() ? Idempotency.UNSAFE : Idempotency.SAFE;
         }
 
         Pending inDoubt() {
@@ -69,7 +69,7 @@ final class BatchWriteCall {
             waiting.add(new Pending(write, requests.of(write), 0, false));
         }
         this.kind =
-                waiting.stream().allMatch(pending -> pending.repeat() == Repeat.SAFE)
+                waiting.stream().allMatch(pending -> pending.repeat() == Idempotency.SAFE)
                         ? Kind.REPEATABLE_WRITE
                         : Kind.WRITE;
     }

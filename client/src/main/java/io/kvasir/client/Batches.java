@@ -13,6 +13,6 @@ final class Batches {
     static boolean isRetryable(Throwable thrown) {
         Throwable cause = Errors.cause(thrown);
         return cause instanceof RequestFailedException failed
-                && RetryRules.mayRetry(failed.failure(), RetryRules.Repeat.SAFE);
+                && RetryRules.mayRetry(failed.failure(), RetryRules.Idempotency.SAFE);
     }
 }

@@ -220,8 +220,8 @@ public final class ChangeGroup implements AutoCloseable {
     ///
     /// Does not block, and may be called from any thread.
     public boolean holdsLease() {
-        BatchLease held = lease();
-        return held != null && held.check(nanoTime.getAsLong());
+        BatchLease lease = lease();
+        return lease != null && lease.check(nanoTime.getAsLong());
     }
 
     /// Returns the age of the oldest change in the current batch, or zero if there is no batch.
@@ -249,9 +249,9 @@ public final class ChangeGroup implements AutoCloseable {
         try {
             while (true) {
                 Thread.sleep(RENEWAL_CHECK_INTERVAL);
-                BatchLease held = lease();
-                if (held != null) {
-                    renewIfOlder(held, RENEWAL_AGE);
+                BatchLease lease = lease();
+                if (lease != null) {
+                    renewIfOlder(lease, RENEWAL_AGE);
                 }
             }
         } catch (InterruptedException | CompletionException e) {
@@ -259,15 +259,15 @@ public final class ChangeGroup implements AutoCloseable {
         }
     }
 
-    private void renewIfOlder(BatchLease held, Duration age) {
+    private void renewIfOlder(BatchLease lease, Duration age) {
         long sentAtNanos = nanoTime.getAsLong();
-        if (held.needsRenewal(age, sentAtNanos)) {
-            settle(held, Settlement.KEPT)
+        if (lease.needsRenewal(age, sentAtNanos)) {
+            settle(lease, Settlement.KEPT)
                     .ifPresent(isRenewed -> {
                         if (isRenewed) {
-                            held.renewed(sentAtNanos);
+                            lease.renewed(sentAtNanos);
                         } else {
-                            held.lost();
+                            lease.lost();
                         }
                     });
         }
@@ -294,14 +294,14 @@ public final class ChangeGroup implements AutoCloseable {
     }
 
     private void end(Settlement settlement) {
-        BatchLease held = lease();
-        if (held == null) {
+        BatchLease lease = lease();
+        if (lease == null) {
             return;
         }
         hold(null);
         // Clear the interrupt so that a thread that is shutting down can still send the request.
         boolean isInterrupted = Thread.interrupted();
-        settle(held, held.isAbandoned() ? Settlement.GIVEN_BACK : settlement);
+        settle(lease, lease.isAbandoned() ? Settlement.GIVEN_BACK : settlement);
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
@@ -310,7 +310,7 @@ public final class ChangeGroup implements AutoCloseable {
     /// Settles a lease. If the request fails, the batch is reassigned when the lease expires.
     ///
     /// @return whether the lease was still this member's; empty if that is unknown
-    private Optional<Boolean> settle(BatchLease held, Settlement settlement) {
+    private Optional<Boolean> settle(BatchLease lease, Settlement settlement) {
         try {
             var response =
                     calls.call(
@@ -318,7 +318,7 @@ public final class ChangeGroup implements AutoCloseable {
                             SettleChangesRequest.newBuilder()
                                     .setTable(request.getTable())
                                     .setGroup(request.getGroup())
-                                    .setReceipt(held.receipt())
+                                    .setReceipt(lease.receipt())
                                     .setSettlement(settlement)
                                     .build(),
                             Kind.READ);

@@ -9,7 +9,7 @@ import io.kvasir.proto.v1.WatchRequest;
 import io.kvasir.proto.v1.WatchResponse;
 import io.kvasir.routing.retry.Backoff;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Iterator;
@@ -183,7 +183,7 @@ public final class Changes implements Iterable<ItemChange>, AutoCloseable {
         failures++;
         long pause = Math.max(backoff.pauseNanos(failures, random), failure.retryAfter().toNanos());
         boolean again =
-                RetryRules.mayRetry(failure, Repeat.SAFE)
+                RetryRules.mayRetry(failure, Idempotency.SAFE)
                         && (failure.code() != ErrorCode.INTERNAL
                                 || failures < INTERNAL_FAILURES_MAX)
                         && System.nanoTime() - lastResponseNanos + pause < silenceMax.toNanos();

@@ -96,7 +96,7 @@ final class ClientCache {
 
     private static ListChangedResponse response(CallResult<ListChangedResponse> result) {
         return switch (result) {
-            case CallResult.Answered<ListChangedResponse> answered -> answered.reply();
+            case CallResult.Responded<ListChangedResponse> responded -> responded.reply();
             case CallResult.Failed<ListChangedResponse> failed ->
                     throw RetryRules.failureOf(failed, false).toException();
         };

@@ -87,26 +87,26 @@ public final class ClusterAdmin {
         SplitPartitionRequest.Builder request =
                 SplitPartitionRequest.newBuilder().setPartition(partition);
         at.map(ItemCodec::toWire).ifPresent(request::setAt);
-        return order(ClusterGrpc.getSplitPartitionMethod(), request.build());
+        return command(ClusterGrpc.getSplitPartitionMethod(), request.build());
     }
 
     /// Merges a partition with its right neighbour.
     public Operation merge(long left) {
-        return order(
+        return command(
                 ClusterGrpc.getMergePartitionsMethod(),
                 MergePartitionsRequest.newBuilder().setLeft(left).build());
     }
 
     /// Merges two partitions; `right` must be the right neighbour of `left`.
     public Operation merge(long left, long right) {
-        return order(
+        return command(
                 ClusterGrpc.getMergePartitionsMethod(),
                 MergePartitionsRequest.newBuilder().setLeft(left).setRight(right).build());
     }
 
     /// Moves one replica of a partition to another node.
     public Operation move(long partition, String fromNode, String toNode) {
-        return order(
+        return command(
                 ClusterGrpc.getMovePartitionMethod(),
                 MovePartitionRequest.newBuilder()
                         .setPartition(partition)
@@ -117,7 +117,7 @@ public final class ClusterAdmin {
 
     /// Transfers a partition's leadership to its replica on another node.
     public Operation transferLeader(long partition, String toNode) {
-        return order(
+        return command(
                 ClusterGrpc.getTransferLeaderMethod(),
                 TransferLeaderRequest.newBuilder()
                         .setPartition(partition)
@@ -182,12 +182,12 @@ public final class ClusterAdmin {
     }
 
     private Operation change(String node, Change change) {
-        return order(
+        return command(
                 ClusterGrpc.getChangeNodeMethod(),
                 ChangeNodeRequest.newBuilder().setNode(node).setChange(change).build());
     }
 
-    private <Q> Operation order(MethodDescriptor<Q, OperationResponse> method, Q request) {
+    private <Q> Operation command(MethodDescriptor<Q, OperationResponse> method, Q request) {
         return calls.call(method, request).getOperation();
     }
 }

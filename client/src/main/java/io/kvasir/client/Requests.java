@@ -2,9 +2,9 @@ package io.kvasir.client;
 
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.item.BrokenText;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
+import io.kvasir.model.item.UnpairedSurrogates;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.table.StreamSettings;
@@ -233,7 +233,8 @@ final class Requests {
     }
 
     private static String checked(String token) {
-        int bytes = ItemSize.utf8Length(BrokenText.refuse("the client request token", token));
+        int bytes =
+                ItemSize.utf8Length(UnpairedSurrogates.reject("the client request token", token));
         if (bytes < 1 || bytes > Limits.CLIENT_REQUEST_TOKEN_BYTES_MAX) {
             throw new InvalidArgumentException(
                     "the client request token has "
@@ -257,7 +258,7 @@ final class Requests {
         expression
                 .names()
                 .forEach((placeholder, name) ->
-                        BrokenText.refuse("the name for " + placeholder, name));
+                        UnpairedSurrogates.reject("the name for " + placeholder, name));
         return expression.names();
     }
 

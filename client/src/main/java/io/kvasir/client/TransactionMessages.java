@@ -2,7 +2,7 @@ package io.kvasir.client;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
-import io.kvasir.model.item.BrokenText;
+import io.kvasir.model.item.UnpairedSurrogates;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.BatchExecuteStatementRequest;
@@ -97,10 +97,10 @@ final class TransactionMessages {
     private static io.kvasir.proto.v1.Statement of(Statement statement) {
         io.kvasir.proto.v1.Statement.Builder wire =
                 io.kvasir.proto.v1.Statement.newBuilder()
-                        .setText(BrokenText.refuse("the statement", statement.text()))
+                        .setText(UnpairedSurrogates.reject("the statement", statement.text()))
                         .setReturnItemOnConditionFailure(statement.returnItemOnConditionFailure());
         for (AttributeValue value : statement.parameters()) {
-            BrokenText.refuse("parameter " + (wire.getParametersCount() + 1), value);
+            UnpairedSurrogates.reject("parameter " + (wire.getParametersCount() + 1), value);
             wire.addParameters(ItemCodec.toWire(value));
         }
         return wire.build();

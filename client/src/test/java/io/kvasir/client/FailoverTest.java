@@ -60,7 +60,7 @@ class FailoverTest {
         client.close();
     }
 
-    private ScriptedTransport refuse(int attempts) {
+    private ScriptedTransport reject(int attempts) {
         for (int i = 0; i < attempts; i++) {
             home.lose(Status.Code.UNAVAILABLE, false);
         }
@@ -69,16 +69,16 @@ class FailoverTest {
 
     @Test
     void staysThroughShortOutagesAndThrottling() {
-        refuse(2).fail(ErrorCode.THROTTLED);
-        refuse(2).answer(READ);
+        reject(2).fail(ErrorCode.THROTTLED);
+        reject(2).respond(READ);
         client.get(GET);
         assertThat(other.requests()).isEmpty();
     }
 
     @Test
     void failsOverAndReturnsAfterASuccessfulProbe() {
-        refuse(4).answer(WRITTEN);
-        other.answer(WRITTEN);
+        reject(4).respond(WRITTEN);
+        other.respond(WRITTEN);
         client.put(PUT);
         client.put(PUT);
         assertThat(home.requests()).hasSize(3);
@@ -97,7 +97,7 @@ class FailoverTest {
     @Test
     void keepsAWriteWithAnUnknownOutcomeInItsRegion() {
         home.lose(Status.Code.UNAVAILABLE, true);
-        refuse(6).answer(WRITTEN);
+        reject(6).respond(WRITTEN);
         client.put(PUT);
         assertThat(home.requests()).hasSize(8);
         assertThat(other.requests()).isEmpty();
@@ -105,22 +105,22 @@ class FailoverTest {
 
     @Test
     void keepsAnUnknownPartOfABatchInItsRegion() {
-        home.answerWith(request -> {
+        home.respondWith(request -> {
             var response = BatchWriteItemResponse.newBuilder();
             response.addUnprocessedBuilder()
                     .setWrite(((BatchWriteItemRequest) request).getWrites(0))
                     .setError(Errors.toWire(RequestFailure.of(ErrorCode.OUTCOME_UNKNOWN, "lost")));
             return response.build();
         });
-        refuse(6).answer(BatchWriteItemResponse.getDefaultInstance());
+        reject(6).respond(BatchWriteItemResponse.getDefaultInstance());
         assertThat(client.batchWrite(BATCH).unprocessed()).isEmpty();
         assertThat(other.requests()).isEmpty();
     }
 
     @Test
     void keepsOwnTokensAndAdministrationAtHome() {
-        refuse(3).answer(WRITTEN).fail(ErrorCode.TABLE_NOT_FOUND);
-        other.answer(READ);
+        reject(3).respond(WRITTEN).fail(ErrorCode.TABLE_NOT_FOUND);
+        other.respond(READ);
         client.get(GET);
         client.put(PUT.token("order-1"));
         assertThatThrownBy(() -> client.deleteTable("Table"))
@@ -134,8 +134,8 @@ class FailoverTest {
         ByteString atHome = SessionToken.of(partition, new Epoch(1), 7).toBytes();
         ByteString away = SessionToken.of(partition, new Epoch(1), 900).toBytes();
         Session session = Session.resume(atHome.toByteArray());
-        refuse(1);
-        other.answer(
+        reject(1);
+        other.respond(
                 READ.toBuilder().setInfo(ReplyInfo.newBuilder().setSessionToken(away)).build());
 
         client.get(GET.in(session));

@@ -106,7 +106,7 @@ class RecordTableTest {
     /// `Item` is itself a record, and an object.
     @Test
     void keyItemSelectsTheReleasedOverload() {
-        transport.answer(WriteItemResponse.getDefaultInstance());
+        transport.respond(WriteItemResponse.getDefaultInstance());
         Item key = Item.of("id", AttributeValue.of("a"));
         RecordTable<Unannotated> typed = client.table("other", Unannotated.class);
         RecordTable<?> wildcard = typed;

@@ -39,7 +39,7 @@ class RetryTest {
                 .lose(Status.Code.UNAVAILABLE, true)
                 .fail(ErrorCode.OUTCOME_UNKNOWN)
                 .fail(ErrorCode.THROTTLED)
-                .answer(DONE);
+                .respond(DONE);
         try (KvasirClient client = client(true)) {
             client.put(PutItem.into("t-a-b", ITEM));
         }
@@ -67,7 +67,7 @@ class RetryTest {
 
     @Test
     void doesNotRetrySentWriteWithoutToken() {
-        transport.lose(Status.Code.UNAVAILABLE, true).answer(DONE);
+        transport.lose(Status.Code.UNAVAILABLE, true).respond(DONE);
         try (KvasirClient client = client(false)) {
             assertThatThrownBy(() -> client.put(PutItem.into("t-a-b", ITEM)))
                     .isInstanceOf(OutcomeUnknownException.class)
@@ -82,7 +82,7 @@ class RetryTest {
                 .lose(Status.Code.UNAVAILABLE, false)
                 .fail(ErrorCode.UNAVAILABLE)
                 .fail(ErrorCode.REJECTED)
-                .answer(DONE);
+                .respond(DONE);
         try (KvasirClient client = client(false)) {
             client.put(PutItem.into("t-a-b", ITEM));
         }
@@ -104,7 +104,7 @@ class RetryTest {
     @Test
     void keepsUnknownOutcomeOfBatchWriteAfterLaterRejections() {
         transport
-                .answerWith(request ->
+                .respondWith(request ->
                         BatchWriteItemResponse.newBuilder()
                                 .addUnprocessed(
                                         UnprocessedWrite.newBuilder()
@@ -133,7 +133,7 @@ class RetryTest {
     void keepsUnknownOutcomeOfLostBatchReportedUnprocessed() {
         transport
                 .lose(Status.Code.UNAVAILABLE, true)
-                .answerWith(request -> refusing((BatchWriteItemRequest) request))
+                .respondWith(request -> rejecting((BatchWriteItemRequest) request))
                 .fail(ErrorCode.THROTTLED);
         try (KvasirClient client = client(true)) {
             BatchWriteResult result =
@@ -144,7 +144,7 @@ class RetryTest {
         }
     }
 
-    private static BatchWriteItemResponse refusing(BatchWriteItemRequest request) {
+    private static BatchWriteItemResponse rejecting(BatchWriteItemRequest request) {
         return BatchWriteItemResponse.newBuilder()
                 .addUnprocessed(
                         UnprocessedWrite.newBuilder()
@@ -161,7 +161,7 @@ class RetryTest {
         transport
                 .fail(ErrorCode.THROTTLED, Duration.ofMillis(150))
                 .fail(ErrorCode.THROTTLED, Duration.ofMillis(500))
-                .answer(DONE);
+                .respond(DONE);
         try (KvasirClient client = client(true)) {
             client.async().put(PutItem.into("t-a-b", ITEM)).cancel(false);
             // The cancelled request's backoff would end long before this one's.
@@ -187,7 +187,7 @@ class RetryTest {
                 .lose(Status.Code.UNAVAILABLE, true)
                 .lose(Status.Code.UNKNOWN, true)
                 .fail(ErrorCode.INTERNAL)
-                .answer(GetItemResponse.getDefaultInstance());
+                .respond(GetItemResponse.getDefaultInstance());
         try (KvasirClient client = client(false)) {
             assertThat(client.get(GetItem.from("t-a-b", ITEM)).item()).isEmpty();
         }
@@ -206,7 +206,7 @@ class RetryTest {
 
     @Test
     void honoursRetryAfterWhenThrottled() {
-        transport.fail(ErrorCode.THROTTLED, Duration.ofMillis(150)).answer(DONE);
+        transport.fail(ErrorCode.THROTTLED, Duration.ofMillis(150)).respond(DONE);
         long start = System.nanoTime();
         try (KvasirClient client = client(true)) {
             client.put(PutItem.into("t-a-b", ITEM));
@@ -218,7 +218,7 @@ class RetryTest {
     void retriesOnlyUnprocessedWritesWithSameTokens() {
         Random random = new Random(5);
         List<String> done = new ArrayList<>();
-        transport.answerWith(request -> {
+        transport.respondWith(request -> {
             BatchWriteItemResponse.Builder reply = BatchWriteItemResponse.newBuilder();
             for (var write : ((BatchWriteItemRequest) request).getWritesList()) {
                 if (random.nextInt(3) == 0) {
@@ -255,7 +255,7 @@ class RetryTest {
 
     @Test
     void reportsUnknownBatchWritesWithoutRetryIfTokensAreOff() {
-        transport.answerWith(request -> {
+        transport.respondWith(request -> {
             var write = ((BatchWriteItemRequest) request).getWrites(0);
             return BatchWriteItemResponse.newBuilder()
                     .addUnprocessed(
@@ -278,7 +278,7 @@ class RetryTest {
 
     @Test
     void retriesUnprocessedKeysOfBatchGet() {
-        transport.answerWith(request -> {
+        transport.respondWith(request -> {
             var table = ((BatchGetItemRequest) request).getTables(0);
             int fits = Math.min(7, table.getKeysCount());
             var reply = BatchGetItemResponse.newBuilder();

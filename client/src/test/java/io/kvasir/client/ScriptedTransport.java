@@ -25,12 +25,12 @@ final class ScriptedTransport implements Transport {
     private final Queue<Function<Object, CallResult<Object>>> script = new ArrayDeque<>();
     private final List<Object> requests = new ArrayList<>();
 
-    ScriptedTransport answer(Object reply) {
-        return then(request -> new CallResult.Answered<>(reply));
+    ScriptedTransport respond(Object reply) {
+        return then(request -> new CallResult.Responded<>(reply));
     }
 
-    ScriptedTransport answerWith(Function<Object, Object> reply) {
-        return then(request -> new CallResult.Answered<>(reply.apply(request)));
+    ScriptedTransport respondWith(Function<Object, Object> reply) {
+        return then(request -> new CallResult.Responded<>(reply.apply(request)));
     }
 
     ScriptedTransport fail(ErrorCode code) {

@@ -168,10 +168,10 @@ class ArchitectureTest {
     }
 
     private static void holdArrows(Module module) {
-        List<String> refused = new ArrayList<>();
+        List<String> rejected = new ArrayList<>();
         for (Module other : Module.values()) {
             if (other != module && !module.uses.contains(other)) {
-                refused.add(other.packages());
+                rejected.add(other.packages());
             }
         }
         noClasses()
@@ -179,7 +179,7 @@ class ArchitectureTest {
                 .resideInAPackage(module.packages())
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(refused.toArray(String[]::new))
+                .resideInAnyPackage(rejected.toArray(String[]::new))
                 .allowEmptyShould(true)
                 .check(all);
     }

@@ -19,12 +19,12 @@ record Chart(Helm helm) {
     static final String RELEASE = "kv";
     static final String NAMESPACE = "data";
 
-    /// @param folder a copy of the chart, which is modified because this library renders for
+    /// @param directory a copy of the chart, which is modified because this library renders for
     ///   Kubernetes 1.20 and omits hooks
-    static Chart in(Path folder) throws IOException {
-        leaveOut(folder.resolve("Chart.yaml"), "kubeVersion: \">=1.23.0-0\"");
-        leaveOut(folder.resolve("templates/test.yaml"), "    helm.sh/hook: test");
-        return new Chart(new Helm(folder));
+    static Chart in(Path directory) throws IOException {
+        leaveOut(directory.resolve("Chart.yaml"), "kubeVersion: \">=1.23.0-0\"");
+        leaveOut(directory.resolve("templates/test.yaml"), "    helm.sh/hook: test");
+        return new Chart(new Helm(directory));
     }
 
     private static void leaveOut(Path file, String line) throws IOException {

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests of the rendered chart, for errors that Kubernetes or Kvasir's servers would otherwise
 /// report only in a cluster.
 class ChartTest {
-    private static final Path CHART_FOLDER = Repository.ROOT.resolve("deploy/helm/kvasir");
+    private static final Path CHART_DIRECTORY = Repository.ROOT.resolve("deploy/helm/kvasir");
     private static final Map<String, Function<Settings, Object>> SERVERS =
             Map.of(
                     "control-plane",
@@ -56,20 +56,20 @@ class ChartTest {
     private static final Pattern HOST =
             Pattern.compile("[a-z0-9-]+\\.data\\.svc\\.cluster\\.local");
 
-    @TempDir private static Path folder;
+    @TempDir private static Path directory;
     private static Chart chart;
     private static List<JsonNode> objects = List.of();
 
     @BeforeAll
     static void prepare() throws IOException {
-        try (Stream<Path> files = Files.walk(CHART_FOLDER)) {
+        try (Stream<Path> files = Files.walk(CHART_DIRECTORY)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = folder.resolve(CHART_FOLDER.relativize(file));
+                Path copy = directory.resolve(CHART_DIRECTORY.relativize(file));
                 Files.createDirectories(copy.getParent());
                 Files.copy(file, copy);
             }
         }
-        chart = Chart.in(folder);
+        chart = Chart.in(directory);
         objects =
                 chart.objects(
                         Repository.ROOT.resolve("deploy/src/test/resources/every-choice.yaml"));
@@ -88,14 +88,14 @@ class ChartTest {
         for (String server : SERVERS.keySet()) {
             Settings settings = Settings.load(Optional.empty(), Map.of(), flags(workload(server)));
             assertThat(SERVERS.get(server).apply(settings)).isNotNull();
-            settings.refuseUnknown();
+            settings.rejectUnknown();
         }
     }
 
     @Test
     void valuesAcceptAllSettingsExceptThoseTheChartSets() throws IOException {
         JsonNode schema =
-                new ObjectMapper().readTree(CHART_FOLDER.resolve("values.schema.json").toFile());
+                new ObjectMapper().readTree(CHART_DIRECTORY.resolve("values.schema.json").toFile());
         Map<String, String> names =
                 Map.of("control-plane", "controlPlane", "node", "nodes", "router", "routers");
         for (String server : SERVERS.keySet()) {
@@ -213,7 +213,7 @@ class ChartTest {
         "controlPlane.resources.limits.memory, 0.5Gi, controlPlane.heap is 512m",
         "routers.ingress.enabled, true, routers.ingress.host"
     })
-    void whatCannotBeIsRefusedByName(String value, String given, String named) {
+    void whatCannotBeIsRejectedByName(String value, String given, String named) {
         assertThatThrownBy(() -> chart.helm().template().set(value, given).call())
                 .hasMessageContaining(named);
     }
@@ -389,7 +389,7 @@ class ChartTest {
         JsonNode rules = only("PrometheusRule");
         List<String> alerts =
                 new YAMLMapper()
-                        .readTree(CHART_FOLDER.resolve("monitoring/alerts.yaml").toFile())
+                        .readTree(CHART_DIRECTORY.resolve("monitoring/alerts.yaml").toFile())
                         .findValuesAsText("alert");
         alerts.remove("KvasirRequestsSlow");
 
@@ -401,11 +401,11 @@ class ChartTest {
                 .allMatch(url -> url.startsWith("https://example.net/runbook#kvasir"));
         assertThat(only("ConfigMap").at("/data/kvasir.json").asText())
                 .isEqualToIgnoringWhitespace(
-                        Repository.text(CHART_FOLDER.resolve("monitoring/dashboard.json")));
+                        Repository.text(CHART_DIRECTORY.resolve("monitoring/dashboard.json")));
     }
 
     private static List<JsonNode> render(String values) throws IOException {
-        return chart.objects(Files.writeString(folder.resolve("given.yaml"), values));
+        return chart.objects(Files.writeString(directory.resolve("given.yaml"), values));
     }
 
     private static List<JsonNode> services() {

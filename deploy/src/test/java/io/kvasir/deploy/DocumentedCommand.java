@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 
 /// A command that a document shows.
 final class DocumentedCommand {
-    private static final Pattern FOLDER = Pattern.compile("(deploy|docs|examples)/.+");
+    private static final Pattern DIRECTORY = Pattern.compile("(deploy|docs|examples)/.+");
 
     /// Shared by all commands, because building the parser takes longer than parsing them all.
     private static final CommandLine KVASIR = kvasir();
@@ -41,7 +41,7 @@ final class DocumentedCommand {
             check(words.subList(inContainer + 1, words.size()));
         }
         for (String word : words) {
-            if (FOLDER.matcher(word).matches() && !word.contains("/target/")) {
+            if (DIRECTORY.matcher(word).matches() && !word.contains("/target/")) {
                 assertThat(Repository.ROOT.resolve(word)).exists();
             }
             if (word.matches("(?s)[\\[{].*[]}]")) {

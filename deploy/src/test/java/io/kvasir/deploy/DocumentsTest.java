@@ -102,11 +102,11 @@ class DocumentsTest {
 
     @ParameterizedTest
     @MethodSource("documents")
-    void everySettingCanBeRead(Markdown document, @TempDir Path folder) throws Exception {
+    void everySettingCanBeRead(Markdown document, @TempDir Path directory) throws Exception {
         for (Markdown.Code block : document.blocks()) {
             switch (block.language()) {
                 case "json" -> assertThat(new ObjectMapper().readTree(block.text())).isNotEmpty();
-                case "yaml" -> checkYaml(block.text(), folder.resolve("settings.yaml"));
+                case "yaml" -> checkYaml(block.text(), directory.resolve("settings.yaml"));
                 case "xml" ->
                         DocumentBuilderFactory.newInstance()
                                 .newDocumentBuilder()
@@ -132,7 +132,7 @@ class DocumentsTest {
                         default -> RouterConfig::from;
                     };
             assertThat(reader.apply(settings)).isNotNull();
-            settings.refuseUnknown();
+            settings.rejectUnknown();
         }
     }
 

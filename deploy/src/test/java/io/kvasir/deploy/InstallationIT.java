@@ -76,7 +76,7 @@ class InstallationIT {
     private static final List<String> SERVERS = List.of("control-plane", "node", "router");
 
     @TempDir static Path packages;
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final List<Process> servers = new ArrayList<>();
     private PlainUser user;
 
@@ -98,7 +98,7 @@ class InstallationIT {
 
     @BeforeEach
     void makeUser() throws IOException {
-        user = PlainUser.in(folder);
+        user = PlainUser.in(directory);
     }
 
     @AfterEach
@@ -163,14 +163,14 @@ class InstallationIT {
         Path chart = user.home().resolve("kvasir");
         Path values =
                 Files.writeString(
-                        folder.resolve("trial.yaml"),
+                        directory.resolve("trial.yaml"),
                         security + blockWith("replication-factor: 1", chart.resolve("README.md")));
         List<JsonNode> objects = Chart.in(chart).objects(values);
 
         String said =
-                new Pods(objects, ChartSecrets.create(objects, folder.resolve("pki")))
+                new Pods(objects, ChartSecrets.create(objects, directory.resolve("pki")))
                         .run(
-                                folder,
+                                directory,
                                 user.home().resolve("kvasir-" + VERSION),
                                 firstSession("kvasir"));
 
@@ -180,7 +180,7 @@ class InstallationIT {
     @Test
     void theDebianPackageRunsAsItsUnitsSay() throws Exception {
         assumeTrue(isThere("dpkg-deb"), "SKIPPED: there is no dpkg-deb");
-        Path root = folder.resolve("root");
+        Path root = directory.resolve("root");
         run("dpkg-deb", "-x", debianPackage().toString(), root.toString());
         if (isThere("systemd-analyze")) {
             checkUnits(root);
@@ -207,7 +207,7 @@ class InstallationIT {
     void theDebianPackageComesAndGoesWithoutData() throws Exception {
         assumeTrue(isThere("dpkg-deb"), "SKIPPED: there is no dpkg-deb");
         assumeTrue(isThere("unshare"), "SKIPPED: there is no unshare");
-        Path machine = Files.writeString(folder.resolve("machine.sh"), COPY_OF_MACHINE);
+        Path machine = Files.writeString(directory.resolve("machine.sh"), COPY_OF_MACHINE);
         ProcessBuilder builder =
                 new ProcessBuilder(
                                 "unshare",
@@ -215,7 +215,7 @@ class InstallationIT {
                                 "--propagation=private",
                                 "sh",
                                 machine.toString(),
-                                Files.createDirectory(folder.resolve("copy")).toString(),
+                                Files.createDirectory(directory.resolve("copy")).toString(),
                                 debianPackage().toString(),
                                 INSTALL_AND_PURGE)
                         .redirectErrorStream(true);
@@ -242,7 +242,7 @@ class InstallationIT {
     }
 
     private void checkUnits(Path root) throws Exception {
-        Path units = Files.createDirectory(folder.resolve("units"));
+        Path units = Files.createDirectory(directory.resolve("units"));
         List<String> command = new ArrayList<>(List.of("systemd-analyze", "verify"));
         for (String name : Stream.concat(SERVERS.stream(), Stream.of("rehearsal")).toList()) {
             Path unit = units.resolve("kvasir-" + name + ".service");
@@ -270,7 +270,7 @@ class InstallationIT {
     /// @return the file that receives its output
     private Path start(String name, Map<String, String> environment, List<String> command)
             throws IOException {
-        Path log = folder.resolve(name + ".log");
+        Path log = directory.resolve(name + ".log");
         servers.add(user.command(environment, command).redirectOutput(log.toFile()).start());
         return log;
     }
@@ -290,7 +290,7 @@ class InstallationIT {
     }
 
     private List<Path> logs() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".log")).toList();
         }
     }

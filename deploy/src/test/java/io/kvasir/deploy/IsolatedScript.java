@@ -10,10 +10,10 @@ import java.util.Arrays;
 ///
 /// @param name the script's resource name
 record IsolatedScript(String name) {
-    /// @param folder the script's first argument, which also receives its output
+    /// @param directory the script's first argument, which also receives its output
     /// @return the script's output, after it has succeeded
-    String run(Path folder, Path... more) throws Exception {
-        Path output = folder.resolve("output");
+    String run(Path directory, Path... more) throws Exception {
+        Path output = directory.resolve("output");
         ProcessBuilder builder =
                 new ProcessBuilder(
                         "unshare",
@@ -27,7 +27,7 @@ record IsolatedScript(String name) {
                                 .resolve("deploy/src/test/resources")
                                 .resolve(name)
                                 .toString(),
-                        folder.toString());
+                        directory.toString());
         builder.command().addAll(Arrays.stream(more).map(Path::toString).toList());
         Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {

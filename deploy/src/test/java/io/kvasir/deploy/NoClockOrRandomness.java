@@ -10,7 +10,7 @@ import java.util.Set;
 /// An ArchUnit condition that forbids reading a clock or creating a source of randomness. Pure code
 /// receives both as arguments.
 final class NoClockOrRandomness extends ArchCondition<JavaClass> {
-    private static final Set<String> REFUSED_METHODS =
+    private static final Set<String> REJECTED_METHODS =
             Set.of(
                     "java.lang.System.currentTimeMillis",
                     "java.lang.System.nanoTime",
@@ -20,7 +20,7 @@ final class NoClockOrRandomness extends ArchCondition<JavaClass> {
                     "java.util.Collections.shuffle",
                     "java.util.random.RandomGenerator.getDefault",
                     "java.util.random.RandomGenerator.of");
-    private static final Set<String> REFUSED_CONSTRUCTORS =
+    private static final Set<String> REJECTED_CONSTRUCTORS =
             Set.of("java.util.Random", "java.util.SplittableRandom", "java.security.SecureRandom");
 
     NoClockOrRandomness() {
@@ -33,12 +33,12 @@ final class NoClockOrRandomness extends ArchCondition<JavaClass> {
             String owner = call.getTargetOwner().getName();
             String method = owner + "." + call.getName();
             boolean readsClock = owner.startsWith("java.time.") && call.getName().equals("now");
-            if (readsClock || REFUSED_METHODS.contains(method)) {
+            if (readsClock || REJECTED_METHODS.contains(method)) {
                 events.add(SimpleConditionEvent.violated(type, call.getDescription()));
             }
         }
         type.getConstructorCallsFromSelf().stream()
-                .filter(call -> REFUSED_CONSTRUCTORS.contains(call.getTargetOwner().getName()))
+                .filter(call -> REJECTED_CONSTRUCTORS.contains(call.getTargetOwner().getName()))
                 .forEach(call ->
                         events.add(SimpleConditionEvent.violated(type, call.getDescription())));
     }

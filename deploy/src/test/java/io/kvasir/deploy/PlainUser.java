@@ -21,17 +21,17 @@ record PlainUser(Path home) {
 
     private static final String ROOT = "root";
 
-    /// @param folder a directory, which is made accessible to all users
-    static PlainUser in(Path folder) throws IOException {
-        open(folder);
-        Path home = Files.createDirectory(folder.resolve("home"));
+    /// @param directory a directory, which is made accessible to all users
+    static PlainUser in(Path directory) throws IOException {
+        open(directory);
+        Path home = Files.createDirectory(directory.resolve("home"));
         Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxrwxrwx"));
         return new PlainUser(home);
     }
 
     /// Grants access to all users.
-    static void open(Path folder) throws IOException {
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    static void open(Path directory) throws IOException {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     ProcessBuilder command(Map<String, String> environment, List<String> words) {

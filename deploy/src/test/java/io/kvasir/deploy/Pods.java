@@ -123,13 +123,13 @@ final class Pods {
     /// @param kvasir the installation directory, in place of the image's
     /// @param session the client's commands
     /// @return the output of the test pod and the client
-    String run(Path folder, Path kvasir, String session) throws Exception {
-        Files.writeString(folder.resolve("hosts"), hosts());
-        writeSteps(folder, session);
-        return new IsolatedScript("pods.sh").run(folder, kvasir);
+    String run(Path directory, Path kvasir, String session) throws Exception {
+        Files.writeString(directory.resolve("hosts"), hosts());
+        writeSteps(directory, session);
+        return new IsolatedScript("pods.sh").run(directory, kvasir);
     }
 
-    private void writeSteps(Path folder, String session) throws IOException {
+    private void writeSteps(Path directory, String session) throws IOException {
         List<String> steps = new ArrayList<>();
         servers.forEach(pod -> steps.add("start " + pod.arguments(secrets)));
         servers.forEach(pod -> steps.add("await_ready " + pod.probe()));
@@ -141,10 +141,10 @@ final class Pods {
         steps.add(
                 "run %s KVASIR_ENDPOINT=%s:7400 bash -ec %s"
                         .formatted(client.environment(secrets), Chart.RELEASE, quoted(session)));
-        Files.write(folder.resolve("steps.sh"), steps);
+        Files.write(directory.resolve("steps.sh"), steps);
         for (Pod pod : Stream.concat(servers.stream(), Stream.of(tester, client)).toList()) {
             for (var mounted : Chart.secretFiles(pod.spec).entrySet()) {
-                Path file = folder.resolve("secrets" + pod.number + mounted.getKey());
+                Path file = directory.resolve("secrets" + pod.number + mounted.getKey());
                 Files.createDirectories(file.getParent());
                 Files.writeString(file, secrets.get(mounted.getValue()));
             }

@@ -22,11 +22,11 @@ final class Repository {
     private Repository() {}
 
     private static Path root() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("mvnw"))) {
-            folder = folder.getParent();
+        Path directory = Path.of("").toAbsolutePath();
+        while (!Files.exists(directory.resolve("mvnw"))) {
+            directory = directory.getParent();
         }
-        return folder;
+        return directory;
     }
 
     /// Source files only: no build output, and no hidden directories except `.ci` and `.mvn`.
@@ -42,8 +42,8 @@ final class Repository {
                     new SimpleFileVisitor<>() {
                         @Override
                         public FileVisitResult preVisitDirectory(
-                                Path folder, BasicFileAttributes attributes) {
-                            return isKept(ROOT.relativize(folder))
+                                Path directory, BasicFileAttributes attributes) {
+                            return isKept(ROOT.relativize(directory))
                                     ? FileVisitResult.CONTINUE
                                     : FileVisitResult.SKIP_SUBTREE;
                         }

@@ -39,12 +39,12 @@ class ScriptIT {
                     "curl",
                     "unzip");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Path bin;
 
     @BeforeEach
     void makePathWithoutJava() throws IOException {
-        bin = Files.createDirectory(folder.resolve("bin"));
+        bin = Files.createDirectory(directory.resolve("bin"));
         for (String tool : TOOLS) {
             for (String place : List.of("/usr/bin/", "/bin/")) {
                 Path real = Path.of(place + tool);
@@ -80,7 +80,7 @@ class ScriptIT {
 
     @Test
     void aDistributionNeedsOnlyAJre() throws Exception {
-        Path distribution = folder.resolve("distribution");
+        Path distribution = directory.resolve("distribution");
         Files.createDirectories(distribution.resolve("lib"));
         for (String file : List.of("kvasir", ".mvn/find-jdk.sh")) {
             Files.createDirectories(distribution.resolve(file).getParent());
@@ -94,7 +94,7 @@ class ScriptIT {
     }
 
     @Test
-    void aDistributionOfAnUnknownCommitIsRefusedByName() throws Exception {
+    void aDistributionOfAnUnknownCommitIsRejectedByName() throws Exception {
         Result result = run(".ci/distribution no-such-commit");
 
         assertThat(result.status).isNotZero();
@@ -155,12 +155,13 @@ class ScriptIT {
     }
 
     private Result report() throws Exception {
-        return run(Repository.ROOT.resolve(".ci/report"), folder.toString());
+        return run(Repository.ROOT.resolve(".ci/report"), directory.toString());
     }
 
     private void writeReport(String plugin, String testClass, String method, String outcome)
             throws IOException {
-        Path reports = Files.createDirectories(folder.resolve("m/target/" + plugin + "-reports"));
+        Path reports =
+                Files.createDirectories(directory.resolve("m/target/" + plugin + "-reports"));
         Files.writeString(
                 reports.resolve("TEST-" + testClass + ".xml"),
                 """
@@ -174,7 +175,7 @@ class ScriptIT {
     }
 
     private Path fakeJdk17() throws IOException {
-        Path jdk = folder.resolve("jvm/jdk-17");
+        Path jdk = directory.resolve("jvm/jdk-17");
         Path javac = jdk.resolve("bin/javac");
         Files.createDirectories(javac.getParent());
         Files.writeString(javac, "#!/bin/sh\necho javac 17.0.15\n");
@@ -201,8 +202,8 @@ class ScriptIT {
         Map<String, String> environment = builder.environment();
         environment.clear();
         environment.put("PATH", bin.toString());
-        environment.put("HOME", folder.toString());
-        environment.put("KVASIR_JDK_FOLDERS", folder + "/jvm/*");
+        environment.put("HOME", directory.toString());
+        environment.put("KVASIR_JDK_FOLDERS", directory + "/jvm/*");
         Process process = builder.start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -41,14 +41,14 @@ class StartupCacheIT {
             echo "$@"
             """;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Path home;
     private Path kvasir;
 
     @BeforeEach
     void install() throws IOException {
-        home = Files.createDirectory(folder.resolve("home"));
-        Path installed = folder.resolve("installed");
+        home = Files.createDirectory(directory.resolve("home"));
+        Path installed = directory.resolve("installed");
         Files.createDirectories(installed.resolve("lib"));
         Files.writeString(installed.resolve("lib/kvasir-cli.jar"), "a jar");
         Files.createDirectories(installed.resolve("runtime/bin"));
@@ -160,11 +160,11 @@ class StartupCacheIT {
     }
 
     private List<Path> left(String suffix) {
-        Path folder = home.resolve(".cache/kvasir");
-        if (!Files.exists(folder)) {
+        Path directory = home.resolve(".cache/kvasir");
+        if (!Files.exists(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(suffix)).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

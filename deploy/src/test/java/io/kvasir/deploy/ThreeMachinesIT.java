@@ -22,7 +22,7 @@ class ThreeMachinesIT {
             Markdown.of(Repository.ROOT.resolve("docs/THREE-MACHINES.md"));
 
     @AutoClose final ClusterLock lock = ClusterLock.acquire();
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
     @Timeout(600)
@@ -36,7 +36,7 @@ class ThreeMachinesIT {
         write("failover", "# on your workstation, with 10.0.0.11 off");
         writeCommand();
 
-        String said = new IsolatedScript("three-machines.sh").run(folder);
+        String said = new IsolatedScript("three-machines.sh").run(directory);
 
         assertThat(said.substring(said.indexOf("== anonymous"))).contains("not authorized");
         assertThat(said.substring(said.indexOf("== failover")))
@@ -53,7 +53,7 @@ class ThreeMachinesIT {
                         .filter(block -> block.startsWith(beginning + "\n"))
                         .collect(Collectors.joining());
         assertThat(text).as(beginning).isNotEmpty();
-        Files.writeString(folder.resolve(name + ".sh"), text);
+        Files.writeString(directory.resolve(name + ".sh"), text);
     }
 
     /// A `kvasir` command that runs the classes under test.
@@ -66,7 +66,7 @@ class ThreeMachinesIT {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-Xmx256m");
-        Path command = folder.resolve("kvasir");
+        Path command = directory.resolve("kvasir");
         Files.writeString(
                 command,
                 "#!/bin/sh\nexec '%s' %s -cp '%s' io.kvasir.cli.Kvasir \"$@\"\n"

@@ -10,7 +10,7 @@ import io.kvasir.node.app.StorageNode;
 import io.kvasir.node.store.rocksdb.NativeLibrary;
 import io.kvasir.router.app.Router;
 import io.kvasir.router.app.RouterConfig;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.lifecycle.Polling;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
@@ -155,8 +155,8 @@ public final class EphemeralCluster implements AutoCloseable {
         this.lifetime = lifetime;
         this.host = TrialSettings.reachable(options.host);
         Closing parts = lifetime.parts;
-        Path directory = FolderContent.newFolder(null, "kvasir-ephemeral");
-        parts.add(() -> FolderContent.delete(directory));
+        Path directory = DirectoryContent.newDirectory(null, "kvasir-ephemeral");
+        parts.add(() -> DirectoryContent.delete(directory));
         this.archive = directory.resolve("archive");
         CompletableFuture<Void> library =
                 CompletableFuture.runAsync(NativeLibrary::load, OWN_THREAD);

@@ -45,15 +45,15 @@ public final class ShardedCounter {
             keys.add(key(counter, i));
         }
         long sum = 0;
-        Map<String, KeysAndAttributes> asked =
+        Map<String, KeysAndAttributes> requested =
                 Map.of(TABLE, KeysAndAttributes.builder().consistentRead(true).keys(keys).build());
-        while (!asked.isEmpty()) {
-            Map<String, KeysAndAttributes> now = asked;
+        while (!requested.isEmpty()) {
+            Map<String, KeysAndAttributes> now = requested;
             var found = db.batchGetItem(request -> request.requestItems(now));
             for (var item : found.responses().getOrDefault(TABLE, List.of())) {
                 sum += numberOf(item, "count");
             }
-            asked = found.unprocessedKeys();
+            requested = found.unprocessedKeys();
         }
         return sum;
     }

@@ -14,10 +14,10 @@ import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
-import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSize;
+import io.kvasir.model.table.TtlStatus;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.v1.TableState;
 import java.time.Instant;
@@ -134,10 +134,10 @@ public final class ClusterCodec {
                 Instant.ofEpochMilli(wire.getCreatedAtMs()),
                 TableSettingsCodec.fromWire(wire.getSettings()),
                 switch (wire.getExpiryStatus()) {
-                    case EXPIRY_DISABLED, UNRECOGNIZED -> ExpiryStatus.DISABLED;
-                    case EXPIRY_ENABLING -> ExpiryStatus.ENABLING;
-                    case EXPIRY_ENABLED -> ExpiryStatus.ENABLED;
-                    case EXPIRY_DISABLING -> ExpiryStatus.DISABLING;
+                    case EXPIRY_DISABLED, UNRECOGNIZED -> TtlStatus.DISABLED;
+                    case EXPIRY_ENABLING -> TtlStatus.ENABLING;
+                    case EXPIRY_ENABLED -> TtlStatus.ENABLED;
+                    case EXPIRY_DISABLING -> TtlStatus.DISABLING;
                 },
                 wire.getIndexesList().stream().map(IndexCodec::fromWire).toList(),
                 wire.getStreamsList().stream().map(StreamCodec::fromWire).toList(),

@@ -84,10 +84,10 @@ public final class Errors {
         }
         int described = encodedBytes(description(detail.getMessage()));
         // Binary trailers are sent in base64.
-        int room = (bytesMax - TRAILERS_OVERHEAD_BYTES - described) / 4 * 3;
-        if (detail.getSerializedSize() > room) {
+        int remainingBytes = (bytesMax - TRAILERS_OVERHEAD_BYTES - described) / 4 * 3;
+        if (detail.getSerializedSize() > remainingBytes) {
             trailers.discardAll(DETAIL);
-            trailers.put(DETAIL, fitting(detail, room));
+            trailers.put(DETAIL, fitting(detail, remainingBytes));
         }
     }
 

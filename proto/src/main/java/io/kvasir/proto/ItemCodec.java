@@ -7,10 +7,10 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
-import io.kvasir.model.item.BrokenText;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemValidator;
+import io.kvasir.model.item.UnpairedSurrogates;
 import io.kvasir.proto.v1.BinarySet;
 import io.kvasir.proto.v1.ListValue;
 import io.kvasir.proto.v1.MapValue;
@@ -32,7 +32,7 @@ public final class ItemCodec {
     /// @throws InvalidArgumentException if a name or string has an unpaired surrogate
     public static io.kvasir.proto.v1.Item toWire(Item item) {
         io.kvasir.proto.v1.Item wire = encoded(item, PLAIN);
-        BrokenText.refuse(item.attributes());
+        UnpairedSurrogates.reject(item.attributes());
         return wire;
     }
 
@@ -71,7 +71,7 @@ public final class ItemCodec {
     ///   is nested too deeply: a receiver could parse neither it nor the rest of its message
     public static io.kvasir.proto.v1.AttributeValue toWire(AttributeValue value) {
         var wire = encoded(value, PLAIN, 1);
-        BrokenText.refuse("the value", value);
+        UnpairedSurrogates.reject("the value", value);
         return wire;
     }
 
@@ -125,7 +125,7 @@ public final class ItemCodec {
             Map<String, AttributeValue> values) {
         LinkedHashMap<String, io.kvasir.proto.v1.AttributeValue> wire = new LinkedHashMap<>();
         values.forEach((name, value) -> wire.put(name, encoded(value, PLAIN, 1)));
-        BrokenText.refuse(values);
+        UnpairedSurrogates.reject(values);
         return wire;
     }
 

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// and every partition map that differs from the previous one from the same source.
 public final class ClusterWatch implements AutoCloseable {
     private static final long POLL_MILLIS = 250;
-    private static final long ORDER_MILLIS_MAX = 5_000;
-    private static final long ASK_MILLIS_MAX = 1_500;
+    private static final long COMMAND_MILLIS_MAX = 5_000;
+    private static final long REQUEST_MILLIS_MAX = 1_500;
 
     private final RoutingCore core;
     private final List<MapObservation> observations = new ArrayList<>();
@@ -73,24 +73,24 @@ public final class ClusterWatch implements AutoCloseable {
     /// Sends a request to the control plane leader.
     ///
     /// @throws RequestFailedException if it is rejected or no leader responds
-    public <Q, R> R order(MethodDescriptor<Q, R> method, Q request) {
+    public <Q, R> R command(MethodDescriptor<Q, R> method, Q request) {
         return DataPlane.await(
                 core.controlPlane()
                         .call(
                                 method,
                                 request,
                                 /* write= */ true,
-                                Deadline.after(ORDER_MILLIS_MAX, TimeUnit.MILLISECONDS)));
+                                Deadline.after(COMMAND_MILLIS_MAX, TimeUnit.MILLISECONDS)));
     }
 
-    private DescribeClusterResponse ask() {
+    private DescribeClusterResponse query() {
         return DataPlane.await(
                 core.controlPlane()
                         .call(
                                 ClusterGrpc.getDescribeClusterMethod(),
                                 DescribeClusterRequest.getDefaultInstance(),
                                 /* write= */ false,
-                                Deadline.after(ASK_MILLIS_MAX, TimeUnit.MILLISECONDS)));
+                                Deadline.after(REQUEST_MILLIS_MAX, TimeUnit.MILLISECONDS)));
     }
 
     private synchronized void observe(String source, boolean cached, List<Partition> partitions) {
@@ -128,7 +128,7 @@ public final class ClusterWatch implements AutoCloseable {
     /// Fetches the current cluster status; empty if no control plane responds.
     public Optional<DescribeClusterResponse> now() {
         try {
-            DescribeClusterResponse now = ask();
+            DescribeClusterResponse now = query();
             last = now;
             return Optional.of(now);
         } catch (RequestFailedException e) {

@@ -6,7 +6,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Image;
 import io.kvasir.launcher.Build;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -249,10 +249,10 @@ final class ContainerImages {
         return HexFormat.of().toHexDigits(hash.getAsLong());
     }
 
-    private static void delete(Path folder) {
+    private static void delete(Path directory) {
         try {
-            if (Files.exists(folder)) {
-                FolderContent.delete(folder);
+            if (Files.exists(directory)) {
+                DirectoryContent.delete(directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -29,7 +29,7 @@ public final class Containers implements Backend {
     private static final String HOST = "TESTCONTAINERS_HOST_OVERRIDE";
     private static final Path SOCKET = Path.of("/var/run/docker.sock");
     private static final int GATEWAY = 254;
-    private static final String FOLDER_LABEL = "io.kvasir.verify.folder";
+    private static final String DIRECTORY_LABEL = "io.kvasir.verify.folder";
 
     /// The shell execs the server, which thus becomes the container's first process.
     private static final List<String> LOGGED =
@@ -88,7 +88,7 @@ public final class Containers implements Backend {
         String subnet = Addresses.freeSubnet();
         image =
                 new ContainerImages(DockerClientFactory.instance().client())
-                        .servers(servers.folder());
+                        .servers(servers.directory());
         int number = 1;
         for (ServerProcess server : servers.servers()) {
             addresses.put(server.name(), subnet + number++);
@@ -143,19 +143,19 @@ public final class Containers implements Backend {
     }
 
     private void shape(CreateContainerCmd create, ServerProcess server) {
-        String folder = String.valueOf(server.settings().getParent());
-        String archive = Path.of(folder).resolveSibling(ArchiveDirectory.NAME).toString();
+        String directory = String.valueOf(server.settings().getParent());
+        String archive = Path.of(directory).resolveSibling(ArchiveDirectory.NAME).toString();
         HostConfig host = Optional.ofNullable(create.getHostConfig()).orElseThrow();
         create.withHostConfig(
                         host.withBinds(
-                                new Bind(folder, new Volume(folder)),
+                                new Bind(directory, new Volume(directory)),
                                 new Bind(archive, new Volume(archive))))
                 .withEntrypoint(LOGGED)
                 .withHostName(server.name())
                 .withIpv4Address(Addresses.of(addresses, server.name()));
         Map<String, String> labels = new LinkedHashMap<>();
         Optional.ofNullable(create.getLabels()).ifPresent(labels::putAll);
-        labels.put(FOLDER_LABEL, folder);
+        labels.put(DIRECTORY_LABEL, directory);
         create.withLabels(labels);
     }
 

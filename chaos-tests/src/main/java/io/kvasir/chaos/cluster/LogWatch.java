@@ -33,10 +33,10 @@ public final class LogWatch implements AutoCloseable {
 
     /// @param seenNanos when it was read, shortly after it was logged
     /// @param text the message and its exception
-    public record Complaint(String server, long seenNanos, String text) {
-        private Complaint with(String line) {
+    public record LoggedError(String server, long seenNanos, String text) {
+        private LoggedError with(String line) {
             return text.length() + line.length() < COMPLAINT_CHARS_MAX
-                    ? new Complaint(server, seenNanos, text + "\n" + line)
+                    ? new LoggedError(server, seenNanos, text + "\n" + line)
                     : this;
         }
     }
@@ -58,7 +58,7 @@ public final class LogWatch implements AutoCloseable {
     }
 
     /// All errors logged so far.
-    public synchronized List<Complaint> complaints() {
+    public synchronized List<LoggedError> complaints() {
         return logs.stream().flatMap(log -> log.read().stream()).toList();
     }
 
@@ -72,7 +72,7 @@ public final class LogWatch implements AutoCloseable {
     static final class Log {
         private final String server;
         private final Path file;
-        private final List<Complaint> complaints = new ArrayList<>();
+        private final List<LoggedError> complaints = new ArrayList<>();
         private long readBytes;
 
         /// Whether the last record was an error.
@@ -86,7 +86,7 @@ public final class LogWatch implements AutoCloseable {
         /// Consumes complete lines only, because the last one may be partly written.
         ///
         /// @return all errors so far
-        List<Complaint> read() {
+        List<LoggedError> read() {
             if (!Files.exists(file)) {
                 return List.of();
             }
@@ -112,7 +112,7 @@ public final class LogWatch implements AutoCloseable {
 
         private void take(String line) {
             if (COMPLAINT.matcher(line).lookingAt()) {
-                complaints.add(new Complaint(server, System.nanoTime(), line));
+                complaints.add(new LoggedError(server, System.nanoTime(), line));
                 complaining = true;
             } else if (RECORD.matcher(line).lookingAt()) {
                 complaining = false;

@@ -1,7 +1,7 @@
 package io.kvasir.chaos.cluster;
 
 import io.kvasir.launcher.ServerProcess;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -76,14 +76,14 @@ public final class LoopDisks implements AutoCloseable {
                                 + " util-linux)");
             }
         }
-        return MountNamespace.missing().or(() -> Probe.REFUSAL);
+        return MountNamespace.missing().or(() -> Probe.UNAVAILABLE_REASON);
     }
 
     /// A one-time check: in a container, even root may lack the permission.
     private static final class Probe {
-        private static final Optional<String> REFUSAL = refusal();
+        private static final Optional<String> UNAVAILABLE_REASON = unavailableReason();
 
-        private static Optional<String> refusal() {
+        private static Optional<String> unavailableReason() {
             if (!Files.exists(Path.of("/dev/loop-control"))) {
                 return Optional.of("this system has no loop devices");
             }
@@ -91,7 +91,7 @@ public final class LoopDisks implements AutoCloseable {
                 Path image = Files.createTempFile("kvasir-probe-", ".ext4");
                 Path mounted = Files.createTempDirectory("kvasir-probe-");
                 try {
-                    return refusal(image, mounted);
+                    return unavailableReason(image, mounted);
                 } finally {
                     Files.delete(image);
                     Files.delete(mounted);
@@ -101,18 +101,20 @@ public final class LoopDisks implements AutoCloseable {
             }
         }
 
-        private static Optional<String> refusal(Path image, Path mounted) throws IOException {
+        private static Optional<String> unavailableReason(Path image, Path mounted)
+                throws IOException {
             try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
                 file.setLength(PROBE_BYTES);
             }
             Shell.run("mkfs.ext4", "-q", "-F", image.toString());
             try (MountNamespace space = MountNamespace.open(mounted)) {
-                Optional<String> refusal =
-                        space.refusal("mount", "-o", "loop", image.toString(), mounted.toString());
-                if (refusal.isEmpty()) {
+                Optional<String> unavailableReason =
+                        space.unavailableReason(
+                                "mount", "-o", "loop", image.toString(), mounted.toString());
+                if (unavailableReason.isEmpty()) {
                     space.run("umount", mounted.toString());
                 }
-                return refusal;
+                return unavailableReason;
             }
         }
     }
@@ -153,7 +155,7 @@ public final class LoopDisks implements AutoCloseable {
         contents.put(node.name(), BLOCK_BYTES * firstFreeBlock(image));
         Files.createDirectories(node.data());
         mount(node.name(), node.data());
-        Files.deleteIfExists(folder(node).resolve("lost+found"));
+        Files.deleteIfExists(directory(node).resolve("lost+found"));
     }
 
     private static long firstFreeBlock(Path image) {
@@ -164,32 +166,32 @@ public final class LoopDisks implements AutoCloseable {
         return Long.parseLong(free.group(1));
     }
 
-    private void mount(String node, Path folder) {
+    private void mount(String node, Path directory) {
         space.run(
                 "mount",
                 "-o",
                 "loop,errors=remount-ro",
                 String.valueOf(images.get(node)),
-                folder.toString());
-        mounts.put(node, folder);
+                directory.toString());
+        mounts.put(node, directory);
     }
 
     private Path mount(ServerProcess node) {
-        Path folder = mounts.get(node.name());
-        if (folder == null) {
+        Path directory = mounts.get(node.name());
+        if (directory == null) {
             throw new IllegalArgumentException(node.name() + " has no loop disk");
         }
-        return folder;
+        return directory;
     }
 
     /// The path of the node's disk as seen from this process.
-    private Path folder(ServerProcess node) {
+    private Path directory(ServerProcess node) {
         return space.reached(mount(node));
     }
 
     /// Discards unsynced data and fails all further I/O.
     public void cutPower(ServerProcess node) throws IOException {
-        FileSystemShutdown.now(folder(node));
+        FileSystemShutdown.now(directory(node));
     }
 
     /// Fails all disk reads and writes of file contents; only the page cache remains readable. The
@@ -218,7 +220,7 @@ public final class LoopDisks implements AutoCloseable {
 
     /// Lists all of the node's log files. Their directories are unreadable while the disk fails.
     public List<Path> logFiles(ServerProcess node) throws IOException {
-        try (Stream<Path> all = Files.walk(folder(node).resolve("raft"))) {
+        try (Stream<Path> all = Files.walk(directory(node).resolve("raft"))) {
             return all.filter(Files::isRegularFile).toList();
         }
     }
@@ -249,21 +251,21 @@ public final class LoopDisks implements AutoCloseable {
 
     /// Makes the disk usable again after a power cut or a file system error. It must not be in use.
     public void remount(ServerProcess node) throws IOException {
-        Path folder = mount(node);
-        unmount(folder);
+        Path directory = mount(node);
+        unmount(directory);
         mounts.remove(node.name());
         // 1: errors were corrected.
         Shell.run(
                 "/bin/sh", "-c", "e2fsck -p -f '" + images.get(node.name()) + "' || [ $? -eq 1 ]");
-        mount(node.name(), folder);
+        mount(node.name(), directory);
     }
 
     /// A killed process's open files are released shortly after it exits.
-    private void unmount(Path folder) {
+    private void unmount(Path directory) {
         long start = System.nanoTime();
         while (true) {
             try {
-                space.run("umount", folder.toString());
+                space.run("umount", directory.toString());
                 return;
             } catch (IllegalStateException e) {
                 if (System.nanoTime() - start > UNMOUNT_NANOS_MAX) {
@@ -289,13 +291,13 @@ public final class LoopDisks implements AutoCloseable {
         mounts.values().forEach(this::thaw);
     }
 
-    private void thaw(Path folder) {
-        var _ = space.refusal("fsfreeze", "--unfreeze", folder.toString());
+    private void thaw(Path directory) {
+        var _ = space.unavailableReason("fsfreeze", "--unfreeze", directory.toString());
     }
 
     /// @return the number of bytes written until the disk was full
     public long fill(ServerProcess node) throws IOException {
-        Path filler = folder(node).resolve(FILLER);
+        Path filler = directory(node).resolve(FILLER);
         byte[] bytes = new byte[FILL_BYTES];
         long written = 0;
         try (OutputStream out = Files.newOutputStream(filler)) {
@@ -310,7 +312,7 @@ public final class LoopDisks implements AutoCloseable {
     }
 
     public void free(ServerProcess node) throws IOException {
-        Files.deleteIfExists(folder(node).resolve(FILLER));
+        Files.deleteIfExists(directory(node).resolve(FILLER));
     }
 
     /// The reason why disks cannot be throttled here; empty if they can.
@@ -362,7 +364,7 @@ public final class LoopDisks implements AutoCloseable {
             content = list.toList();
         }
         for (Path each : content) {
-            FolderContent.delete(each);
+            DirectoryContent.delete(each);
         }
     }
 
@@ -370,8 +372,8 @@ public final class LoopDisks implements AutoCloseable {
     @Override
     public void close() {
         thawAll();
-        for (Path folder : mounts.values()) {
-            var _ = space.refusal("umount", "-l", folder.toString());
+        for (Path directory : mounts.values()) {
+            var _ = space.unavailableReason("umount", "-l", directory.toString());
         }
         mounts.clear();
         for (Path image : images.values()) {

@@ -56,10 +56,10 @@ public final class MountNamespace implements AutoCloseable {
 
     /// Creates a namespace with a copy of the host's mounts.
     ///
-    /// @param folder the run's directory; disk images in its server directories are removed at the
-    ///   end
+    /// @param directory the run's directory; disk images in its server directories are removed at
+    ///   the end
     /// @throws IllegalStateException if this machine or user cannot create one
-    static MountNamespace open(Path folder) {
+    static MountNamespace open(Path directory) {
         try {
             Process process =
                     new ProcessBuilder(
@@ -74,7 +74,7 @@ public final class MountNamespace implements AutoCloseable {
                                     "-c",
                                     KEEPER,
                                     "kvasir-verify-mounts",
-                                    folder.toAbsolutePath().normalize().toString(),
+                                    directory.toAbsolutePath().normalize().toString(),
                                     LoopDisks.IMAGE,
                                     CpuQuota.GROUP_PREFIX)
                             .redirectErrorStream(true)
@@ -104,14 +104,14 @@ public final class MountNamespace implements AutoCloseable {
                 return Optional.of("the command " + command + " is missing (Debian: util-linux)");
             }
         }
-        return Probe.REFUSAL;
+        return Probe.UNAVAILABLE_REASON;
     }
 
     /// A one-time check: in a container, even root may lack the permission.
     private static final class Probe {
-        private static final Optional<String> REFUSAL = refusal();
+        private static final Optional<String> UNAVAILABLE_REASON = unavailableReason();
 
-        private static Optional<String> refusal() {
+        private static Optional<String> unavailableReason() {
             try (MountNamespace probe = open(Path.of("/nowhere"))) {
                 probe.run("true");
                 return Optional.empty();
@@ -135,11 +135,11 @@ public final class MountNamespace implements AutoCloseable {
         return Shell.run(all.toArray(String[]::new));
     }
 
-    /// Like `Shell.refusal`, inside this namespace.
-    Optional<String> refusal(String... command) {
+    /// Like `Shell.unavailableReason`, inside this namespace.
+    Optional<String> unavailableReason(String... command) {
         List<String> all = new ArrayList<>(entering());
         all.addAll(List.of(command));
-        return Shell.refusal(all.toArray(String[]::new));
+        return Shell.unavailableReason(all.toArray(String[]::new));
     }
 
     /// Translates a path inside the namespace to one that this process can access.

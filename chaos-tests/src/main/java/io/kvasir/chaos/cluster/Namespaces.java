@@ -60,19 +60,19 @@ public final class Namespaces implements Backend {
                                 + " is missing (Debian: iproute2, iptables, util-linux)");
             }
         }
-        return MountNamespace.missing().or(() -> Probe.REFUSAL);
+        return MountNamespace.missing().or(() -> Probe.UNAVAILABLE_REASON);
     }
 
     /// A one-time check: in a container, even root may lack the permission.
     private static final class Probe {
-        private static final Optional<String> REFUSAL = refusal();
+        private static final Optional<String> UNAVAILABLE_REASON = unavailableReason();
 
-        private static Optional<String> refusal() {
+        private static Optional<String> unavailableReason() {
             try (MountNamespace space = MountNamespace.open(Path.of(NAMES))) {
                 hideNames(space);
-                return space.refusal("ip", "netns", "add", "probe")
+                return space.unavailableReason("ip", "netns", "add", "probe")
                         .or(() ->
-                                space.refusal(
+                                space.unavailableReason(
                                         "ip", "netns", "exec", "probe", "iptables", "--list"));
             } catch (IllegalStateException e) {
                 return Optional.of(String.valueOf(e.getMessage()));
@@ -93,7 +93,7 @@ public final class Namespaces implements Backend {
 
     @Override
     public void prepare(LocalCluster servers) {
-        mounts = MountNamespace.open(servers.folder());
+        mounts = MountNamespace.open(servers.directory());
         hideNames(mounts);
         ip("netns", "add", HUB);
         ip("-n", HUB, "link", "add", "br0", "type", "bridge");
@@ -149,7 +149,7 @@ public final class Namespaces implements Backend {
     public void close() {
         // The kernel removes a deleted namespace's links and their peers asynchronously. Delete the
         // host's end now, so that it can be recreated.
-        var _ = Shell.refusal("ip", "link", "del", outside);
+        var _ = Shell.unavailableReason("ip", "link", "del", outside);
         filters.close();
         mounts.close();
     }

@@ -89,9 +89,9 @@ final class NetfilterQueue implements AutoCloseable {
     NetfilterQueue(Path namespace, byte number) throws IOException {
         this.number = number;
         socket = entered(namespace);
-        ask(CONFIG_COMMAND, new byte[] {COMMAND_BIND, 0, 0, 0});
-        ask(CONFIG_PARAMETERS, new byte[] {0, 0, 0, 0, COPY_META});
-        ask(CONFIG_LENGTH_MAX, ByteBuffer.allocate(4).putInt(PACKETS_MAX).array());
+        request(CONFIG_COMMAND, new byte[] {COMMAND_BIND, 0, 0, 0});
+        request(CONFIG_PARAMETERS, new byte[] {0, 0, 0, 0, COPY_META});
+        request(CONFIG_LENGTH_MAX, ByteBuffer.allocate(4).putInt(PACKETS_MAX).array());
     }
 
     private int entered(Path namespace) throws IOException {
@@ -120,12 +120,12 @@ final class NetfilterQueue implements AutoCloseable {
         }
     }
 
-    private void ask(int attribute, byte[] value) throws IOException {
+    private void request(int attribute, byte[] value) throws IOException {
         send(CONFIG, (short) (NLM_F_REQUEST | NLM_F_ACK), attribute, value);
-        ByteBuffer answer = receive();
+        ByteBuffer response = receive();
         int error =
-                answer.remaining() >= HEADER_BYTES && answer.getShort(4) == NLMSG_ERROR
-                        ? answer.getInt(16)
+                response.remaining() >= HEADER_BYTES && response.getShort(4) == NLMSG_ERROR
+                        ? response.getInt(16)
                         : -1;
         if (error != 0) {
             throw new IOException("cannot create a netfilter queue: error " + error);

@@ -19,7 +19,7 @@ final class PacketDelay implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closing;
 
-    private record Held(int packet, long dueNanos) {}
+    private record DelayedPacket(int packet, long dueNanos) {}
 
     /// Returns once the queue accepts packets.
     ///
@@ -47,17 +47,19 @@ final class PacketDelay implements AutoCloseable {
 
     private void run(Path namespace, int millisMin, int millisMax, CompletableFuture<Void> ready) {
         SplittableRandom random = new SplittableRandom();
-        Deque<Held> held = new ArrayDeque<>();
+        Deque<DelayedPacket> delayed = new ArrayDeque<>();
         try (NetfilterQueue queue = new NetfilterQueue(namespace, queueNumber)) {
             ready.complete(null);
-            while (!closing || !held.isEmpty()) {
+            while (!closing || !delayed.isEmpty()) {
                 queue.take(packet -> {
                     long millis = random.nextInt(millisMin, millisMax + 1);
-                    held.addLast(new Held(packet, System.nanoTime() + millis * NANOS_PER_MS));
+                    delayed.addLast(
+                            new DelayedPacket(packet, System.nanoTime() + millis * NANOS_PER_MS));
                 });
                 long now = System.nanoTime();
-                while (!held.isEmpty() && (closing || held.getFirst().dueNanos() - now <= 0)) {
-                    queue.letGo(held.removeFirst().packet());
+                while (!delayed.isEmpty()
+                        && (closing || delayed.getFirst().dueNanos() - now <= 0)) {
+                    queue.letGo(delayed.removeFirst().packet());
                 }
             }
         } catch (IOException | RuntimeException e) {

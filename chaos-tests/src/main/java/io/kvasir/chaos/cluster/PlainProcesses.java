@@ -16,7 +16,7 @@ public final class PlainProcesses implements Backend {
     @Override
     public void prepare(LocalCluster servers) {
         if (MountNamespace.missing().isEmpty()) {
-            mounts = MountNamespace.open(servers.folder());
+            mounts = MountNamespace.open(servers.directory());
             servers.servers()
                     .forEach(server ->
                             server.launchWith(server.launch().withPrefix(mounts.entering())));

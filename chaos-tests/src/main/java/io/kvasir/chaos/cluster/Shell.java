@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /// A runner of system commands.
 public final class Shell {
     private static final long SECONDS_MAX = 60;
-    private static final List<Path> FOLDERS =
+    private static final List<Path> DIRECTORIES =
             List.of(
                     Path.of("/usr/sbin"),
                     Path.of("/sbin"),
@@ -65,7 +65,7 @@ public final class Shell {
     }
 
     /// Runs a command and returns its output if it fails; empty if it succeeds.
-    static Optional<String> refusal(String... command) {
+    static Optional<String> unavailableReason(String... command) {
         try {
             run(command);
             return Optional.empty();
@@ -85,7 +85,8 @@ public final class Shell {
     }
 
     public static boolean has(String command) {
-        return FOLDERS.stream().anyMatch(folder -> Files.isExecutable(folder.resolve(command)));
+        return DIRECTORIES.stream()
+                .anyMatch(directory -> Files.isExecutable(directory.resolve(command)));
     }
 
     /// Whether this process has root privileges.

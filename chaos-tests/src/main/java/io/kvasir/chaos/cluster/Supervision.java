@@ -51,10 +51,10 @@ public final class Supervision {
     ///
     /// @param reason empty if no fault of this run explains the exit
     /// @param lastWords the tail of its log, from the last message on
-    public record Revival(String server, Optional<Reason> reason, String lastWords) {
-        private static Revival of(ServerProcess server) {
+    public record Restart(String server, Optional<Reason> reason, String lastWords) {
+        private static Restart of(ServerProcess server) {
             String log = server.logTail(TAIL_CHARS);
-            return new Revival(server.name(), Reason.in(log), last(log));
+            return new Restart(server.name(), Reason.in(log), last(log));
         }
 
         @Override
@@ -72,7 +72,7 @@ public final class Supervision {
     /// @throws IllegalStateException if one is not ready in time or had exited without a known
     ///   reason; all others are ready by then
     public static String started(List<ServerProcess> servers) {
-        List<Revival> revivals = new ArrayList<>(revived(servers));
+        List<Restart> revivals = new ArrayList<>(revived(servers));
         servers.forEach(ServerProcess::start);
         for (ServerProcess server : servers) {
             try {
@@ -91,16 +91,16 @@ public final class Supervision {
                     throw new IllegalStateException(
                             revival + "; last log output:" + revival.lastWords);
                 });
-        return revivals.stream().map(Revival::toString).collect(Collectors.joining("; "));
+        return revivals.stream().map(Restart::toString).collect(Collectors.joining("; "));
     }
 
     /// Restarts the servers that have exited on their own and waits until they are ready.
     ///
     /// @throws IllegalStateException if one is not ready in time or exits again
-    public static List<Revival> revived(List<ServerProcess> servers) {
+    public static List<Restart> revived(List<ServerProcess> servers) {
         List<ServerProcess> ended =
                 servers.stream().filter(ServerProcess::hasEndedByItself).toList();
-        List<Revival> revivals = ended.stream().map(Revival::of).toList();
+        List<Restart> revivals = ended.stream().map(Restart::of).toList();
         ended.forEach(ServerProcess::start);
         ended.forEach(server -> server.awaitReady(READY_TIMEOUT));
         return revivals;

@@ -2,7 +2,7 @@ package io.kvasir.chaos.demo;
 
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -49,10 +49,11 @@ public final class DemoCommand {
                             names = "--dir",
                             paramLabel = "DIR",
                             description = "The working directory (default: a temporary one).")
-                    @Nullable Path folder,
+                    @Nullable Path directory,
             @Option(names = "--keep", description = "Keep data and logs.") boolean keep)
             throws Exception {
-        return run(folder, keep, work -> ImportDemo.run(screen, work, records), this::print, json);
+        return run(
+                directory, keep, work -> ImportDemo.run(screen, work, records), this::print, json);
     }
 
     @Command(
@@ -76,12 +77,12 @@ public final class DemoCommand {
                             names = "--dir",
                             paramLabel = "DIR",
                             description = "The working directory (default: a temporary one).")
-                    @Nullable Path folder,
+                    @Nullable Path directory,
             @Option(names = "--keep", description = "Keep data and logs.") boolean keep)
             throws Exception {
         long bytes = (long) (gigabytes * BYTES_PER_GIGABYTE);
         return run(
-                folder,
+                directory,
                 keep,
                 work -> ElasticDemo.run(screen, work, bytes),
                 this::printFigures,
@@ -89,17 +90,17 @@ public final class DemoCommand {
     }
 
     private interface Demo {
-        DemoReport run(Path folder) throws Exception;
+        DemoReport run(Path directory) throws Exception;
     }
 
     private int run(
-            @Nullable Path folder,
+            @Nullable Path directory,
             boolean keep,
             Demo demo,
             BiConsumer<DemoReport, Boolean> print,
             boolean json)
             throws Exception {
-        Path work = FolderContent.newFolder(folder, "kvasir-tour");
+        Path work = DirectoryContent.newDirectory(directory, "kvasir-tour");
         boolean passed = false;
         try {
             DemoReport report = demo.run(work);
@@ -108,7 +109,7 @@ public final class DemoCommand {
         } finally {
             // Keep the logs of a failed run.
             if (passed && !keep) {
-                FolderContent.delete(work);
+                DirectoryContent.delete(work);
             } else {
                 screen.err().println("data and logs are in " + work);
             }

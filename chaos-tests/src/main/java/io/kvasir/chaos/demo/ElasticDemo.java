@@ -3,7 +3,7 @@ package io.kvasir.chaos.demo;
 import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
-import io.kvasir.control.placement.balance.Holdings;
+import io.kvasir.control.placement.balance.ProjectedUsage;
 import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.ServerProcess;
@@ -59,12 +59,12 @@ final class ElasticDemo {
     /// Runs the demo in its own directory, and stops all its servers before returning.
     ///
     /// @param bytes the volume of items to load
-    static DemoReport run(Screen screen, Path folder, long bytes) throws Exception {
+    static DemoReport run(Screen screen, Path directory, long bytes) throws Exception {
         DemoReport report = new DemoReport(screen);
-        screen.err().println(Figures.bytes(bytes) + " of items; the cluster is in " + folder);
+        screen.err().println(Figures.bytes(bytes) + " of items; the cluster is in " + directory);
         LocalCluster cluster =
                 LocalCluster.create(
-                        folder.resolve("cluster"),
+                        directory.resolve("cluster"),
                         LocalLayout.of(1, NODES_LATER, 1),
                         new LoopbackPorts(new SecureRandom()));
         for (ServerProcess control : cluster.servers(Role.CONTROL_PLANE)) {
@@ -175,7 +175,7 @@ final class ElasticDemo {
 
     /// The weight that the control plane balances: stored bytes plus a fixed cost per replica.
     private static long weight(NodeStatus node) {
-        return node.getStoredBytes() + node.getReplicas() * Holdings.PARTITION_BYTES;
+        return node.getStoredBytes() + node.getReplicas() * ProjectedUsage.PARTITION_BYTES;
     }
 
     /// Whether leaders are as balanced as whole partitions allow.

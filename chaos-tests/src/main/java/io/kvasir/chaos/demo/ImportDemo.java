@@ -19,7 +19,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -66,9 +66,9 @@ final class ImportDemo {
     }
 
     /// Runs the demo in its own directory, and stops all its servers before returning.
-    static DemoReport run(Screen screen, Path folder, long records) throws Exception {
+    static DemoReport run(Screen screen, Path directory, long records) throws Exception {
         DemoReport report = new DemoReport(screen);
-        PackageIndex index = PackageIndex.prepare(screen, folder, records);
+        PackageIndex index = PackageIndex.prepare(screen, directory, records);
         ExpectedTable expected = ExpectedTable.read(index.file());
         screen.err()
                 .println(
@@ -76,12 +76,12 @@ final class ImportDemo {
                                 + " records from "
                                 + index.origin()
                                 + "; the cluster is in "
-                                + folder);
+                                + directory);
         report.figure("records", index.records());
         report.figure("origin", index.origin());
         LocalCluster cluster =
                 LocalCluster.create(
-                        folder.resolve("cluster"),
+                        directory.resolve("cluster"),
                         LocalLayout.of(CONTROL_PLANES, NODES, 1),
                         new LoopbackPorts(new SecureRandom()));
         // The servers are outside this process group, so Ctrl-C does not reach them.
@@ -182,7 +182,7 @@ final class ImportDemo {
                 () -> {
                     String lost = view.storage(node.name());
                     node.kill();
-                    FolderContent.delete(node.data());
+                    DirectoryContent.delete(node.data());
                     node.start();
                     node.awaitReady(READY_TIMEOUT);
                     view.awaitRebuilt(node.name(), lost, READY_TIMEOUT);

@@ -19,12 +19,12 @@ record PackageIndex(Path file, long records, String origin) {
     private static final long SEED = 20_260_101;
 
     /// @param limit the maximum number of records; 0 for all
-    static PackageIndex prepare(Screen screen, Path folder, long limit)
+    static PackageIndex prepare(Screen screen, Path directory, long limit)
             throws IOException, InterruptedException {
-        Path file = folder.resolve("packages.jsonl");
+        Path file = directory.resolve("packages.jsonl");
         Optional<Path> converter = converter();
         if (converter.isPresent()) {
-            Path whole = folder.resolve("all-packages.jsonl");
+            Path whole = directory.resolve("all-packages.jsonl");
             if (convert(converter.get(), whole)) {
                 long records = firstLines(whole, file, limit == 0 ? Long.MAX_VALUE : limit);
                 Files.delete(whole);

@@ -6,7 +6,7 @@ import java.time.Duration;
 ///
 /// @param target a description of the targets
 /// @param lasts the time from injection to healing
-record Fault(String target, Duration lasts, Act inject, Act heal) {
+record Fault(String target, Duration lasts, Action inject, Action heal) {
     Fault lasting(Duration other) {
         return new Fault(target, other, inject, heal);
     }
@@ -18,7 +18,7 @@ record Fault(String target, Duration lasts, Act inject, Act heal) {
 
     /// An action on the cluster.
     @FunctionalInterface
-    interface Act {
+    interface Action {
         /// @return details for the log; may be empty
         String run() throws Exception;
     }

@@ -1,7 +1,7 @@
 package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
-import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Supervision;
 import io.kvasir.testkit.Seed;
 import java.time.Duration;
@@ -44,7 +44,7 @@ public final class FaultDriver {
     private static final long REST_MILLIS_MAX = 8_000;
     private static final long WHOLE_MILLIS_MAX = 120_000;
 
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final ClusterWatch watch;
     private final FaultFactory maker;
     private final RandomGenerator random;
@@ -59,7 +59,7 @@ public final class FaultDriver {
 
     /// @param log receives progress messages
     public FaultDriver(
-            OwnCluster cluster,
+            DisposableCluster cluster,
             ClusterWatch watch,
             List<FaultKind> wanted,
             Seed seed,
@@ -158,14 +158,14 @@ public final class FaultDriver {
     /// @return whether any server had exited
     public boolean revive() {
         long now = System.nanoTime();
-        List<Supervision.Revival> revivals;
+        List<Supervision.Restart> revivals;
         try {
             revivals = Supervision.revived(cluster.all());
         } catch (IllegalStateException e) {
             ended(now, "a server", "failed to restart: " + e.getMessage());
             return false;
         }
-        for (Supervision.Revival revival : revivals) {
+        for (Supervision.Restart revival : revivals) {
             log.accept(revival.toString());
             if (!revival.reason().map(this::isToBlame).orElse(false)) {
                 ended(

@@ -2,9 +2,9 @@ package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.CpuQuota;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.FakeClock;
 import io.kvasir.chaos.cluster.LoopDisks;
-import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.chaos.fault.FaultKind.Needs;
 import java.util.List;
 import java.util.Optional;
@@ -14,20 +14,24 @@ import java.util.random.RandomGenerator;
 final class FaultFactory {
     private static final int REPLICATION = 3;
 
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final TargetSelector aim;
     private final ProcessFaults processes;
     private final MachineFaults machine;
-    private final OperatorFaults orders;
+    private final OperatorFaults operator;
     private final ZoneFaults zones;
     private final Optional<NetworkFaults> network;
 
-    FaultFactory(OwnCluster cluster, ClusterWatch watch, RandomGenerator random, Healing healing) {
+    FaultFactory(
+            DisposableCluster cluster,
+            ClusterWatch watch,
+            RandomGenerator random,
+            Healing healing) {
         this.cluster = cluster;
         this.aim = new TargetSelector(cluster, watch, random);
         this.processes = new ProcessFaults(cluster, healing, aim, random);
         this.machine = new MachineFaults(aim, random);
-        this.orders = new OperatorFaults(cluster, watch, healing, random);
+        this.operator = new OperatorFaults(cluster, watch, healing, random);
         this.zones = new ZoneFaults(cluster, aim, random);
         this.network =
                 cluster.backend()
@@ -36,11 +40,12 @@ final class FaultFactory {
     }
 
     /// The reason why a fault cannot be injected here; empty if it can.
-    static Optional<String> missing(FaultKind kind, OwnCluster cluster) {
+    static Optional<String> missing(FaultKind kind, DisposableCluster cluster) {
         return missing(kind, kind.needs(), cluster);
     }
 
-    private static Optional<String> missing(FaultKind kind, Needs needs, OwnCluster cluster) {
+    private static Optional<String> missing(
+            FaultKind kind, Needs needs, DisposableCluster cluster) {
         return switch (needs) {
             case NOTHING -> Optional.empty();
             case NETWORK ->
@@ -110,13 +115,13 @@ final class FaultFactory {
             case FLIPPED_JOURNAL -> processes.flippedJournal();
             case LOST_LOG -> processes.lostLog();
             case FLIPPED_TABLE -> processes.flippedTable();
-            case SPLIT -> orders.split();
-            case MERGE -> orders.merge();
-            case TRANSFER -> orders.transfer();
-            case MOVE -> orders.move();
-            case DRAIN -> orders.drain(aim.node());
-            case DRAIN_OUT -> orders.drainOut(aim.node());
-            case REJOIN -> orders.rejoin();
+            case SPLIT -> operator.split();
+            case MERGE -> operator.merge();
+            case TRANSFER -> operator.transfer();
+            case MOVE -> operator.move();
+            case DRAIN -> operator.drain(aim.node());
+            case DRAIN_OUT -> operator.drainOut(aim.node());
+            case REJOIN -> operator.rejoin();
             case CPU_STARVED -> machine.starved();
             case CLOCK_JUMP -> machine.jumping();
             case CLOCK_DRIFT -> machine.drifting();

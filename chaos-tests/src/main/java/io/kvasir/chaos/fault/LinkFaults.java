@@ -1,6 +1,6 @@
 package io.kvasir.chaos.fault;
 
-import io.kvasir.chaos.cluster.OwnRegions.Link;
+import io.kvasir.chaos.cluster.DisposableRegions.Link;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

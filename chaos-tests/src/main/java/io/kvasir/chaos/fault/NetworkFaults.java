@@ -1,7 +1,7 @@
 package io.kvasir.chaos.fault;
 
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Network;
-import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.launcher.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,12 +22,16 @@ final class NetworkFaults {
     private static final long FLAP_MILLIS_MIN = 100;
     private static final long FLAP_MILLIS_MAX = 1_500;
 
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final TargetSelector aim;
     private final RandomGenerator random;
     private final Network network;
 
-    NetworkFaults(OwnCluster cluster, TargetSelector aim, RandomGenerator random, Network network) {
+    NetworkFaults(
+            DisposableCluster cluster,
+            TargetSelector aim,
+            RandomGenerator random,
+            Network network) {
         this.cluster = cluster;
         this.aim = aim;
         this.random = random;
@@ -112,13 +116,13 @@ final class NetworkFaults {
                                 })));
     }
 
-    private Fault oneWay(ServerProcess leader, boolean hears) {
+    private Fault oneWay(ServerProcess leader, boolean receives) {
         return fault(
                 leader.name(),
                 () ->
                         aim.nodesBut(leader)
                                 .forEach(other -> {
-                                    if (hears) {
+                                    if (receives) {
                                         network.cut(leader.name(), other.name());
                                     } else {
                                         network.cut(other.name(), leader.name());

@@ -2,7 +2,7 @@ package io.kvasir.chaos.fault;
 
 import io.grpc.MethodDescriptor;
 import io.kvasir.chaos.cluster.ClusterWatch;
-import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ChangeNodeRequest;
@@ -30,13 +30,16 @@ final class OperatorFaults {
     private static final long DRAINED_NANOS_MAX = 180_000_000_000L;
     private static final long PAUSE_MILLIS = 500;
 
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final ClusterWatch watch;
     private final Healing healing;
     private final RandomGenerator random;
 
     OperatorFaults(
-            OwnCluster cluster, ClusterWatch watch, Healing healing, RandomGenerator random) {
+            DisposableCluster cluster,
+            ClusterWatch watch,
+            Healing healing,
+            RandomGenerator random) {
         this.cluster = cluster;
         this.watch = watch;
         this.healing = healing;
@@ -45,7 +48,7 @@ final class OperatorFaults {
 
     Fault split() {
         Partition partition = partition();
-        return order(
+        return command(
                 "partition " + partition.getId(),
                 ClusterGrpc.getSplitPartitionMethod(),
                 SplitPartitionRequest.newBuilder().setPartition(partition.getId()).build());
@@ -54,7 +57,7 @@ final class OperatorFaults {
     /// Merges a partition with its right neighbour, if it has one.
     Fault merge() {
         Partition left = partition();
-        return order(
+        return command(
                 "partition " + left.getId() + " and its right neighbour",
                 ClusterGrpc.getMergePartitionsMethod(),
                 MergePartitionsRequest.newBuilder().setLeft(left.getId()).build());
@@ -63,7 +66,7 @@ final class OperatorFaults {
     Fault transfer() {
         Partition partition = partition();
         String to = drawn(nodesOf(partition));
-        return order(
+        return command(
                 "partition " + partition.getId() + " to " + to,
                 ClusterGrpc.getTransferLeaderMethod(),
                 TransferLeaderRequest.newBuilder()
@@ -82,7 +85,7 @@ final class OperatorFaults {
                                 .map(ServerProcess::name)
                                 .filter(name -> !holders.contains(name))
                                 .toList());
-        return order(
+        return command(
                 "partition " + partition.getId() + " from " + from + " to " + to,
                 ClusterGrpc.getMovePartitionMethod(),
                 MovePartitionRequest.newBuilder()
@@ -149,7 +152,7 @@ final class OperatorFaults {
         long start = System.nanoTime();
         while (true) {
             try {
-                var _ = watch.order(ClusterGrpc.getChangeNodeMethod(), change);
+                var _ = watch.command(ClusterGrpc.getChangeNodeMethod(), change);
                 return;
             } catch (RequestFailedException e) {
                 if (System.nanoTime() - start > CHANGE_NANOS_MAX) {
@@ -166,14 +169,14 @@ final class OperatorFaults {
 
     private <Q> String ordered(MethodDescriptor<Q, OperationResponse> method, Q request) {
         try {
-            var operation = watch.order(method, request).getOperation();
+            var operation = watch.command(method, request).getOperation();
             return operation.getGoal() + ": " + operation.getStep();
         } catch (RequestFailedException e) {
             return "refused: " + e.getMessage();
         }
     }
 
-    private <Q> Fault order(
+    private <Q> Fault command(
             String target, MethodDescriptor<Q, OperationResponse> method, Q request) {
         return new Fault(
                 target,

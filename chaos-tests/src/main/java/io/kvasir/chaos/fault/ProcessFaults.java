@@ -1,6 +1,6 @@
 package io.kvasir.chaos.fault;
 
-import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Shell;
 import io.kvasir.chaos.cluster.Supervision;
 import io.kvasir.launcher.ServerProcess;
@@ -20,18 +20,22 @@ final class ProcessFaults {
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 20_000;
 
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final Healing healing;
     private final TargetSelector aim;
     private final RandomGenerator random;
-    private final FileDamage damage;
+    private final FileCorruption corruption;
 
-    ProcessFaults(OwnCluster cluster, Healing healing, TargetSelector aim, RandomGenerator random) {
+    ProcessFaults(
+            DisposableCluster cluster,
+            Healing healing,
+            TargetSelector aim,
+            RandomGenerator random) {
         this.cluster = cluster;
         this.healing = healing;
         this.aim = aim;
         this.random = random;
-        this.damage = new FileDamage(random);
+        this.corruption = new FileCorruption(random);
     }
 
     Fault killed(List<ServerProcess> servers) {
@@ -103,7 +107,7 @@ final class ProcessFaults {
                 node.name(),
                 Duration.ofMillis(random.nextLong(DOWN_MILLIS_MIN)),
                 () -> {
-                    damage.mendTables();
+                    corruption.mendTables();
                     node.kill();
                     cluster.wipe(node);
                     return "";
@@ -118,7 +122,7 @@ final class ProcessFaults {
                 node.name(),
                 Duration.ofMillis(random.nextLong(DOWN_MILLIS_MIN)),
                 () -> {
-                    damage.mendTables();
+                    corruption.mendTables();
                     node.kill();
                     cluster.wipe(node);
                     started(List.of(node));
@@ -133,34 +137,34 @@ final class ProcessFaults {
     }
 
     Fault tornLog() {
-        return damaged(aim.node(), FileDamage.Kind.TORN_LOG);
+        return corruption(aim.node(), FileCorruption.Kind.TORN_LOG);
     }
 
     Fault flippedLog() {
-        return damaged(aim.node(), FileDamage.Kind.FLIPPED_LOG);
+        return corruption(aim.node(), FileCorruption.Kind.FLIPPED_LOG);
     }
 
     Fault flippedJournal() {
-        return damaged(aim.node(), FileDamage.Kind.FLIPPED_JOURNAL);
+        return corruption(aim.node(), FileCorruption.Kind.FLIPPED_JOURNAL);
     }
 
     Fault lostLog() {
-        return damaged(aim.node(), FileDamage.Kind.LOST_LOG);
+        return corruption(aim.node(), FileCorruption.Kind.LOST_LOG);
     }
 
     Fault flippedTable() {
-        return damaged(aim.node(), FileDamage.Kind.FLIPPED_TABLE);
+        return corruption(aim.node(), FileCorruption.Kind.FLIPPED_TABLE);
     }
 
     /// Corrupts a node's files. The node restarts and recovers on its own.
-    private Fault damaged(ServerProcess node, FileDamage.Kind kind) {
+    private Fault corruption(ServerProcess node, FileCorruption.Kind kind) {
         return new Fault(
                 node.name(),
                 Duration.ofMillis(random.nextLong(DOWN_MILLIS_MIN)),
                 () -> {
-                    damage.mendTables();
+                    corruption.mendTables();
                     node.kill();
-                    return damage.inflict(kind, cluster.data(node));
+                    return corruption.inflict(kind, cluster.data(node));
                 },
                 () -> recovered(node));
     }

@@ -1,8 +1,8 @@
 package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Network;
-import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -43,7 +43,7 @@ final class RejoinFault {
     private final long copyMillis;
 
     private RejoinFault(
-            OwnCluster cluster,
+            DisposableCluster cluster,
             ClusterWatch watch,
             Network network,
             Partition partition,
@@ -67,7 +67,10 @@ final class RejoinFault {
     }
 
     static Fault of(
-            OwnCluster cluster, ClusterWatch watch, Partition partition, RandomGenerator random) {
+            DisposableCluster cluster,
+            ClusterWatch watch,
+            Partition partition,
+            RandomGenerator random) {
         Network network = cluster.backend().network().orElseThrow();
         RejoinFault fault = new RejoinFault(cluster, watch, network, partition, random);
         return new Fault(
@@ -126,7 +129,7 @@ final class RejoinFault {
     private boolean move(String from, String to) {
         try {
             var _ =
-                    watch.order(
+                    watch.command(
                             ClusterGrpc.getMovePartitionMethod(),
                             MovePartitionRequest.newBuilder()
                                     .setPartition(partition)

@@ -1,7 +1,7 @@
 package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
-import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.ReplicaHealth;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.proto.v1.PartitionStatus;
@@ -12,11 +12,11 @@ import java.util.random.RandomGenerator;
 
 /// A selector of fault targets by their current role.
 final class TargetSelector {
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final ClusterWatch watch;
     private final RandomGenerator random;
 
-    TargetSelector(OwnCluster cluster, ClusterWatch watch, RandomGenerator random) {
+    TargetSelector(DisposableCluster cluster, ClusterWatch watch, RandomGenerator random) {
         this.cluster = cluster;
         this.watch = watch;
         this.random = random;

@@ -4,7 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
 import io.kvasir.chaos.cluster.ClusterWatch;
-import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.InstalledCertificates;
 import io.kvasir.chaos.tls.Port;
@@ -35,7 +35,7 @@ public final class TlsRollout {
     /// How long clients run against each mix of modes and certificates.
     private static final Duration HOLD = Duration.ofSeconds(1);
 
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final ClusterWatch watch;
     private final FaultDriver driver;
     private final Connections clients;
@@ -46,7 +46,7 @@ public final class TlsRollout {
 
     /// @param directory an absent directory for the certificates, which all servers can read
     public TlsRollout(
-            OwnCluster cluster,
+            DisposableCluster cluster,
             ClusterWatch watch,
             FaultDriver driver,
             Connections clients,
@@ -83,7 +83,7 @@ public final class TlsRollout {
         }
     }
 
-    private static Fault step(String target, Fault.Act act) {
+    private static Fault step(String target, Fault.Action act) {
         return new Fault(target, HOLD, act, () -> "");
     }
 

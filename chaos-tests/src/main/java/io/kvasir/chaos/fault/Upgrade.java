@@ -2,7 +2,7 @@ package io.kvasir.chaos.fault;
 
 import io.grpc.MethodDescriptor;
 import io.kvasir.chaos.cluster.ClusterWatch;
-import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.launcher.Build;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
@@ -33,8 +33,8 @@ public final class Upgrade {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration REJECTION_TIMEOUT = Duration.ofMinutes(1);
-    private static final long ORDER_MILLIS_MAX = 60_000;
-    private static final long ORDER_PAUSE_MILLIS = 1_000;
+    private static final long COMMAND_MILLIS_MAX = 60_000;
+    private static final long COMMAND_PAUSE_MILLIS = 1_000;
 
     private static final Pattern REASON =
             Pattern.compile("start a newer version|this version reads");
@@ -42,19 +42,23 @@ public final class Upgrade {
     /// How long clients run against each mix of versions.
     private static final Duration HOLD = Duration.ofSeconds(2);
 
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final ClusterWatch watch;
     private final FaultDriver driver;
     private final Build before;
     private final Build after = Build.present();
     private final Path work;
     private Level first = Level.FIRST;
-    private String refusal = "no reason reported";
+    private String rejection = "no reason reported";
 
     /// @param before the build that all servers run initially
     /// @param work an empty or absent directory for the output of that build's clients
     public Upgrade(
-            OwnCluster cluster, ClusterWatch watch, FaultDriver driver, Build before, Path work) {
+            DisposableCluster cluster,
+            ClusterWatch watch,
+            FaultDriver driver,
+            Build before,
+            Path work) {
         this.cluster = cluster;
         this.watch = watch;
         this.driver = driver;
@@ -115,8 +119,8 @@ public final class Upgrade {
         change(cluster.nodes().getFirst(), after);
         if (rises()) {
             step("the level", Duration.ZERO, this::risen);
-            refuses(cluster.nodes().getFirst());
-            refuses(leadingControlPlane());
+            rejects(cluster.nodes().getFirst());
+            rejects(leadingControlPlane());
         }
         for (ServerProcess router : cluster.routers()) {
             change(router, after);
@@ -140,7 +144,7 @@ public final class Upgrade {
         return !first.has(Level.OF_BUILD);
     }
 
-    private void step(String target, Duration hold, Fault.Act act)
+    private void step(String target, Duration hold, Fault.Action act)
             throws InterruptedException, StepFailed {
         if (!driver.make(FaultKind.UPGRADE, new Fault(target, hold, act, () -> ""))) {
             throw new StepFailed();
@@ -160,11 +164,11 @@ public final class Upgrade {
 
     /// An action on a stopped server.
     @FunctionalInterface
-    private interface Meanwhile {
+    private interface WhileStopped {
         void run() throws IOException;
     }
 
-    private void restart(ServerProcess server, Build as, String with, Meanwhile meanwhile)
+    private void restart(ServerProcess server, Build as, String with, WhileStopped meanwhile)
             throws InterruptedException, StepFailed {
         step(
                 server.name(),
@@ -205,7 +209,7 @@ public final class Upgrade {
                 () -> {
                     awaited(
                             () -> ledBy(node).isPresent(),
-                            () -> order(ClusterGrpc.getTransferLeaderMethod(), toLead(node)),
+                            () -> command(ClusterGrpc.getTransferLeaderMethod(), toLead(node)),
                             "the node leads no partition");
                     int before = partitions().size();
                     awaited(
@@ -213,7 +217,7 @@ public final class Upgrade {
                             () ->
                                     ledBy(node)
                                             .ifPresent(led ->
-                                                    order(
+                                                    command(
                                                             ClusterGrpc.getSplitPartitionMethod(),
                                                             SplitPartitionRequest.newBuilder()
                                                                     .setPartition(led.getId())
@@ -231,24 +235,24 @@ public final class Upgrade {
     }
 
     /// Sends a command, and retries it if it is rejected.
-    private <Q> void order(MethodDescriptor<Q, OperationResponse> method, Q request) {
+    private <Q> void command(MethodDescriptor<Q, OperationResponse> method, Q request) {
         try {
-            var _ = watch.order(method, request);
+            var _ = watch.command(method, request);
         } catch (RequestFailedException e) {
-            refusal = String.valueOf(e.getMessage());
+            rejection = String.valueOf(e.getMessage());
         }
     }
 
-    private void awaited(BooleanSupplier reached, Runnable order, String lack)
+    private void awaited(BooleanSupplier reached, Runnable command, String lack)
             throws InterruptedException {
         long start = System.nanoTime();
-        refusal = "no reason reported";
+        rejection = "no reason reported";
         while (!reached.getAsBoolean()) {
-            if (System.nanoTime() - start > ORDER_MILLIS_MAX * 1_000_000) {
-                throw new IllegalStateException(lack + ": " + refusal);
+            if (System.nanoTime() - start > COMMAND_MILLIS_MAX * 1_000_000) {
+                throw new IllegalStateException(lack + ": " + rejection);
             }
-            order.run();
-            Thread.sleep(ORDER_PAUSE_MILLIS);
+            command.run();
+            Thread.sleep(COMMAND_PAUSE_MILLIS);
         }
     }
 
@@ -279,7 +283,7 @@ public final class Upgrade {
         String old = cluster.nodes().getFirst().name();
         awaited(
                 () -> levelWaitsFor().stream().anyMatch(each -> each.contains(old)),
-                () -> refusal = "it is " + watch.level() + " and waits for " + levelWaitsFor(),
+                () -> rejection = "it is " + watch.level() + " and waits for " + levelWaitsFor(),
                 "it does not wait for " + old);
         if (!watch.level().equals(first)) {
             throw new IllegalStateException("it is " + watch.level() + " and was " + first);
@@ -292,7 +296,7 @@ public final class Upgrade {
                 () ->
                         watch.level().equals(Level.OF_BUILD)
                                 && cluster.nodes().stream().allMatch(this::knows),
-                () -> refusal = "it is " + watch.level() + " and waits for " + levelWaitsFor(),
+                () -> rejection = "it is " + watch.level() + " and waits for " + levelWaitsFor(),
                 "not all servers reached the new feature version");
         return "rose from " + first + " to " + Level.OF_BUILD;
     }
@@ -309,7 +313,7 @@ public final class Upgrade {
 
     /// Checks that the earlier build refuses, with a reason, to open data stored since the cluster
     /// feature version rose.
-    private void refuses(ServerProcess server) throws InterruptedException, StepFailed {
+    private void rejects(ServerProcess server) throws InterruptedException, StepFailed {
         step(
                 server.name(),
                 Duration.ZERO,

@@ -1,7 +1,7 @@
 package io.kvasir.chaos.fault;
 
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Network;
-import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.launcher.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,11 +16,11 @@ final class ZoneFaults {
     /// Longer than an allowed outage, so that a cluster that needs the zone is noticed.
     private static final long LASTS_MILLIS_MAX = 70_000;
 
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final TargetSelector aim;
     private final RandomGenerator random;
 
-    ZoneFaults(OwnCluster cluster, TargetSelector aim, RandomGenerator random) {
+    ZoneFaults(DisposableCluster cluster, TargetSelector aim, RandomGenerator random) {
         this.cluster = cluster;
         this.aim = aim;
         this.random = random;
@@ -58,7 +58,8 @@ final class ZoneFaults {
                 .orElseThrow();
     }
 
-    private Fault fault(List<ServerProcess> zone, Consumer<ServerProcess> inject, Fault.Act heal) {
+    private Fault fault(
+            List<ServerProcess> zone, Consumer<ServerProcess> inject, Fault.Action heal) {
         return new Fault(
                 ProcessFaults.names(zone),
                 Duration.ofMillis(random.nextLong(LASTS_MILLIS_MIN, LASTS_MILLIS_MAX)),

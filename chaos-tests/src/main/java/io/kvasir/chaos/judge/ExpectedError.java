@@ -1,6 +1,6 @@
 package io.kvasir.chaos.judge;
 
-import io.kvasir.chaos.cluster.LogWatch.Complaint;
+import io.kvasir.chaos.cluster.LogWatch.LoggedError;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
 import java.util.Arrays;
@@ -53,13 +53,13 @@ enum ExpectedError {
     }
 
     /// Whether one of the faults explains this error on the server that logged it.
-    static boolean explains(Complaint complaint, List<FaultRecord> faults) {
+    static boolean explains(LoggedError complaint, List<FaultRecord> faults) {
         return Arrays.stream(values())
                 .filter(each -> each.text.matcher(complaint.text()).find())
                 .anyMatch(each -> faults.stream().anyMatch(fault -> each.is(complaint, fault)));
     }
 
-    private boolean is(Complaint complaint, FaultRecord fault) {
+    private boolean is(LoggedError complaint, FaultRecord fault) {
         return kinds.contains(fault.kind())
                 && (this == OTHER_BUILD
                         || List.of(fault.target().split(", ")).contains(complaint.server()))

@@ -66,7 +66,7 @@ public final class LastWriterWins {
                                 atRest.isEmpty()
                                         ? new Verdict.Undecided(
                                                 "not all regions could be read at the end")
-                                        : Judge.nothingChecked(new Verdict.Holds(count))));
+                                        : Checkers.nothingChecked(new Verdict.Holds(count))));
         return verdicts;
     }
 

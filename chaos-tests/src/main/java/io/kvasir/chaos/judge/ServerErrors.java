@@ -1,6 +1,6 @@
 package io.kvasir.chaos.judge;
 
-import io.kvasir.chaos.cluster.LogWatch.Complaint;
+import io.kvasir.chaos.cluster.LogWatch.LoggedError;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.testkit.checker.Verdict;
 import java.util.ArrayList;
@@ -14,13 +14,13 @@ final class ServerErrors {
     private ServerErrors() {}
 
     /// @param requests the number of client requests
-    /// @param internalAnswers the internal errors among the responses
+    /// @param internalResponses the internal errors among the responses
     static Verdict check(
             long requests,
-            List<String> internalAnswers,
-            List<Complaint> complaints,
+            List<String> internalResponses,
+            List<LoggedError> complaints,
             List<FaultRecord> faults) {
-        List<String> errors = new ArrayList<>(internalAnswers);
+        List<String> errors = new ArrayList<>(internalResponses);
         complaints.stream()
                 .filter(complaint -> !ExpectedError.explains(complaint, faults))
                 .map(complaint -> complaint.server() + " logged: " + complaint.text())

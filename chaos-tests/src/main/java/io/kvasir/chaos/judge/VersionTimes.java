@@ -20,7 +20,7 @@ final class VersionTimes {
     private VersionTimes() {}
 
     /// @param ms epoch milliseconds
-    private record Dated(Operation operation, double ms) {
+    private record Timestamped(Operation operation, double ms) {
         double invokedMs() {
             return operation.invokedNanos() / NANOS_PER_MS;
         }
@@ -37,10 +37,10 @@ final class VersionTimes {
     }
 
     static Verdict check(List<Operation> operations) {
-        List<Dated> writes = new ArrayList<>();
+        List<Timestamped> writes = new ArrayList<>();
         for (Operation each : operations) {
             if (each.result() instanceof Result.Written(var stamp) && stamp.hasVersion()) {
-                writes.add(new Dated(each, (double) (stamp.version() >>> COUNTER_BITS)));
+                writes.add(new Timestamped(each, (double) (stamp.version() >>> COUNTER_BITS)));
             }
         }
         // The clients' clock has an arbitrary origin; estimate it from the majority of versions.

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /// A checker of whether the requested changes of a table's replicas are complete.
 final class ExpectedReplicas {
-    enum Fate {
+    enum ExpectedState {
         STAYS,
         /// It was removed without force, and keeps its table only if no other region stays.
         REMOVED,
@@ -22,16 +22,16 @@ final class ExpectedReplicas {
         ORPHANED
     }
 
-    private final SequencedMap<String, Fate> fates = new TreeMap<>();
+    private final SequencedMap<String, ExpectedState> fates = new TreeMap<>();
 
-    void expect(String region, Fate fate) {
+    void expect(String region, ExpectedState fate) {
         fates.put(region, fate);
     }
 
     /// @param views the replicas that each region with a table lists, including its own
     /// @return the regions that remain; empty while a change is incomplete
     Optional<List<String>> remaining(Map<String, Map<String, State>> views) {
-        boolean allLeft = !fates.containsValue(Fate.STAYS);
+        boolean allLeft = !fates.containsValue(ExpectedState.STAYS);
         List<String> remaining =
                 fates.keySet().stream().filter(region -> remains(region, allLeft, views)).toList();
         for (var expected : fates.entrySet()) {
@@ -45,8 +45,11 @@ final class ExpectedReplicas {
                                 && remaining.containsAll(view.keySet())
                                 && (allLeft || view.size() == remaining.size());
             } else {
-                Fate fate = expected.getValue();
-                isComplete = view.isEmpty() || fate == Fate.FORCED_OUT || fate == Fate.ORPHANED;
+                ExpectedState fate = expected.getValue();
+                isComplete =
+                        view.isEmpty()
+                                || fate == ExpectedState.FORCED_OUT
+                                || fate == ExpectedState.ORPHANED;
             }
             if (!isComplete) {
                 return Optional.empty();
@@ -56,14 +59,14 @@ final class ExpectedReplicas {
     }
 
     private boolean remains(String region, boolean allLeft, Map<String, Map<String, State>> views) {
-        return switch (fates.getOrDefault(region, Fate.DELETED)) {
+        return switch (fates.getOrDefault(region, ExpectedState.DELETED)) {
             case STAYS -> true;
             case REMOVED -> allLeft && views.containsKey(region);
             case DELETED, FORCED_OUT -> false;
             case ORPHANED ->
                     views.entrySet().stream()
                             .anyMatch(view ->
-                                    fates.get(view.getKey()) == Fate.STAYS
+                                    fates.get(view.getKey()) == ExpectedState.STAYS
                                             && view.getValue().containsKey(region));
         };
     }

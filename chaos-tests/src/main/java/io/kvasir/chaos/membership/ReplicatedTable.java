@@ -1,6 +1,6 @@
 package io.kvasir.chaos.membership;
 
-import io.kvasir.chaos.membership.ExpectedReplicas.Fate;
+import io.kvasir.chaos.membership.ExpectedReplicas.ExpectedState;
 import io.kvasir.chaos.membership.Findings.Checker;
 import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.client.DeleteItem;
@@ -85,7 +85,7 @@ final class ReplicatedTable {
                 "creating the table in " + first,
                 () -> view(first).containsKey(first),
                 () -> client(first).createTable(name, KeySchema.of(KEY, KeyType.S)));
-        replicas.expect(first, Fate.STAYS);
+        replicas.expect(first, ExpectedState.STAYS);
         for (int i = 0; i < INITIAL_ITEMS; i++) {
             Item item = key("initial-" + i);
             put(first, "initial-" + i, i % 8 == 0 ? item.with("padding", PADDING) : item);
@@ -144,22 +144,22 @@ final class ReplicatedTable {
                 () -> !isLeavingOrGone(source, region),
                 () -> client(source).replicas(name).add(region));
         joiners.put(region, sourceKeys);
-        replicas.expect(region, Fate.STAYS);
+        replicas.expect(region, ExpectedState.STAYS);
     }
 
     /// Requests a removal without force, and then races it with writes.
     void remove(String caller, String region) throws InterruptedException, TimeoutException {
-        leave(region, Fate.REMOVED, () -> client(caller).replicas(name).remove(region));
+        leave(region, ExpectedState.REMOVED, () -> client(caller).replicas(name).remove(region));
         writeUntilRejected(region);
     }
 
     /// Requests `DeleteTable`, and then races it with writes.
     void delete(String region) throws InterruptedException, TimeoutException {
-        leave(region, Fate.DELETED, () -> client(region).deleteTable(name));
+        leave(region, ExpectedState.DELETED, () -> client(region).deleteTable(name));
         writeUntilRejected(region);
     }
 
-    private void leave(String region, Fate fate, Runnable request)
+    private void leave(String region, ExpectedState fate, Runnable request)
             throws InterruptedException, TimeoutException {
         joiners.remove(region);
         change("removing " + region, () -> isLeavingOrGone(region, region), request);
@@ -188,12 +188,12 @@ final class ReplicatedTable {
                 "removing " + region + " by force in " + caller,
                 () -> !view(caller).containsKey(region),
                 () -> client(caller).replicas(name).removeLost(region));
-        replicas.expect(region, Fate.FORCED_OUT);
+        replicas.expect(region, ExpectedState.FORCED_OUT);
     }
 
     /// Accepts that the addition of a replica may fail.
     void orphaned(String region) {
-        replicas.expect(region, Fate.ORPHANED);
+        replicas.expect(region, ExpectedState.ORPHANED);
     }
 
     /// Waits until all changes are complete, and all new replicas are checked.
@@ -237,7 +237,7 @@ final class ReplicatedTable {
     /// Deletes leftover tables, and adds every region again that is no replica of the source.
     void restore(String source) throws InterruptedException, TimeoutException {
         Set<String> members = retry("listing replicas", () -> view(source)).keySet();
-        members.forEach(region -> replicas.expect(region, Fate.STAYS));
+        members.forEach(region -> replicas.expect(region, ExpectedState.STAYS));
         List<String> others =
                 clients.keySet().stream().filter(region -> !members.contains(region)).toList();
         drop(others);
@@ -254,7 +254,7 @@ final class ReplicatedTable {
     /// Deletes the table in these regions, and waits until it is gone.
     void drop(List<String> regions) throws InterruptedException, TimeoutException {
         for (String region : regions) {
-            leave(region, Fate.DELETED, () -> client(region).deleteTable(name));
+            leave(region, ExpectedState.DELETED, () -> client(region).deleteTable(name));
         }
         var _ = awaitChanges();
     }

@@ -1,6 +1,6 @@
 package io.kvasir.chaos.membership;
 
-import io.kvasir.chaos.cluster.OwnRegions.Link;
+import io.kvasir.chaos.cluster.DisposableRegions.Link;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.LinkFaults;
 import java.time.Duration;

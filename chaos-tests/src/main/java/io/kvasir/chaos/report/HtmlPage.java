@@ -2,7 +2,7 @@ package io.kvasir.chaos.report;
 
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.judge.Availability;
-import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.workload.Recorder.Ending;
 import io.kvasir.testkit.checker.Verdict;
 import java.util.List;
@@ -121,7 +121,7 @@ final class HtmlPage {
                             "<span class=\"%s\">%s</span>"
                                     .formatted(
                                             verdict.holds() ? "good" : "bad",
-                                            Judgement.word(verdict)),
+                                            Verdicts.word(verdict)),
                             number(checked),
                             escaped(reason));
                 });

@@ -12,15 +12,15 @@ import java.nio.file.Path;
 public final class ReportFiles {
     private ReportFiles() {}
 
-    public static void write(Path folder, RunSummary summary, History history, Recorder recorder)
+    public static void write(Path directory, RunSummary summary, History history, Recorder recorder)
             throws IOException {
-        Files.createDirectories(folder);
-        Files.writeString(folder.resolve("index.html"), HtmlPage.of(summary));
-        Files.writeString(folder.resolve("verdict.json"), VerdictJson.of(summary) + "\n");
-        try (BufferedWriter out = Files.newBufferedWriter(folder.resolve("history.jsonl"))) {
+        Files.createDirectories(directory);
+        Files.writeString(directory.resolve("index.html"), HtmlPage.of(summary));
+        Files.writeString(directory.resolve("verdict.json"), VerdictJson.of(summary) + "\n");
+        try (BufferedWriter out = Files.newBufferedWriter(directory.resolve("history.jsonl"))) {
             HistoryJson.write(out, summary.startNanos(), history, recorder);
         }
-        try (BufferedWriter out = Files.newBufferedWriter(folder.resolve("faults.jsonl"))) {
+        try (BufferedWriter out = Files.newBufferedWriter(directory.resolve("faults.jsonl"))) {
             HistoryJson.writeFaults(out, summary.startNanos(), summary.faults());
         }
     }

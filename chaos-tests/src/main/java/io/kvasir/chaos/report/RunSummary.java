@@ -2,7 +2,7 @@ package io.kvasir.chaos.report;
 
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
-import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.workload.Recorder.Event;
 import io.kvasir.testkit.Seed;
 import java.time.Instant;
@@ -25,7 +25,7 @@ public record RunSummary(
         List<String> features,
         long startNanos,
         long endNanos,
-        Judgement judgement,
+        Verdicts judgement,
         List<Event> events,
         List<FaultRecord> faults,
         SequencedMap<FaultKind, String> notRun,

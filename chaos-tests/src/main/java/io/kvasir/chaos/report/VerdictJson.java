@@ -1,7 +1,7 @@
 package io.kvasir.chaos.report;
 
 import io.kvasir.chaos.judge.Availability;
-import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.workload.Recorder.Ending;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.json.JsonObject;
@@ -32,14 +32,14 @@ final class VerdictJson {
                 .indentedText();
     }
 
-    private static Json checkers(Judgement judgement) {
+    private static Json checkers(Verdicts judgement) {
         JsonObject checkers = Json.object();
         judgement.verdicts().forEach((checker, verdict) -> checkers.put(checker, json(verdict)));
         return checkers;
     }
 
     private static Json json(Verdict verdict) {
-        JsonObject json = Json.object().put("verdict", Judgement.word(verdict));
+        JsonObject json = Json.object().put("verdict", Verdicts.word(verdict));
         return switch (verdict) {
             case Verdict.Holds(long checked) -> json.put("checked", checked);
             case Verdict.Undecided(String reason) -> json.put("reason", reason);

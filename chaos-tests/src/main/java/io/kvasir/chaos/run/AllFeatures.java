@@ -1,8 +1,8 @@
 package io.kvasir.chaos.run;
 
 import io.kvasir.certificates.CertificateAuthority;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Network;
-import io.kvasir.chaos.cluster.OwnCluster;
 import io.kvasir.chaos.cluster.TraceCollector;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.InstalledCertificates;
@@ -53,12 +53,12 @@ final class AllFeatures implements AutoCloseable {
 
     private final Credentials admin = new Credentials("verify", secret());
     private final Credentials tenant = new Credentials("tenant", secret());
-    private final OwnCluster cluster;
+    private final DisposableCluster cluster;
     private final TraceCollector traces;
     private int scrapes;
 
     /// Configures the servers and the clients, before any of them starts.
-    AllFeatures(OwnCluster cluster, Connections clients, Path work) throws IOException {
+    AllFeatures(DisposableCluster cluster, Connections clients, Path work) throws IOException {
         this.cluster = cluster;
         Path directory = Files.createTempDirectory(work.toAbsolutePath(), "secrets");
         requireTls(clients, directory);

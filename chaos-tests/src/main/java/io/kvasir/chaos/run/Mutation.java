@@ -14,9 +14,10 @@ public enum Mutation {
     TERM_CHECK(Safeguard.TERM_CHECK, World.PARTITION),
     ORDER_CHECK(Safeguard.ORDER_CHECK, World.PARTITION),
     TOKEN_CHECK(Safeguard.TOKEN_CHECK, World.PARTITION),
-    TOKEN_CHECK_OF_PROCESSES(Safeguard.TOKEN_CHECK, Means.PROCESSES),
-    READ_FENCE_OF_PROCESSES(Safeguard.READ_FENCE, Means.NAMESPACES, FaultKind.ISOLATED_LEADER),
-    CHILD_SEED(Safeguard.CHILD_SEED, Means.PROCESSES, FaultKind.SPLIT),
+    TOKEN_CHECK_OF_PROCESSES(Safeguard.TOKEN_CHECK, Environment.PROCESSES),
+    READ_FENCE_OF_PROCESSES(
+            Safeguard.READ_FENCE, Environment.NAMESPACES, FaultKind.ISOLATED_LEADER),
+    CHILD_SEED(Safeguard.CHILD_SEED, Environment.PROCESSES, FaultKind.SPLIT),
     EPOCH_CHECK(Safeguard.EPOCH_CHECK, World.PAGES),
     MAP_VERSION(Safeguard.MAP_VERSION, World.MAP),
     LOG_SYNC(Safeguard.LOG_SYNC, World.PARTITION),
@@ -37,7 +38,7 @@ public enum Mutation {
     CACHE_TOKEN(Safeguard.CACHE_TOKEN, World.CACHES);
 
     /// The environment that detects the mutation most reliably.
-    public enum Means {
+    public enum Environment {
         /// A simulated world: `--simulate`.
         SIMULATION,
         /// A cluster of processes on loopback.
@@ -47,21 +48,22 @@ public enum Mutation {
     }
 
     private final Safeguard safeguard;
-    private final Means means;
+    private final Environment means;
     private final Optional<World> world;
 
     @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
     private final List<FaultKind> faults;
 
     Mutation(Safeguard safeguard, World world) {
-        this(safeguard, Means.SIMULATION, Optional.of(world), List.of());
+        this(safeguard, Environment.SIMULATION, Optional.of(world), List.of());
     }
 
-    Mutation(Safeguard safeguard, Means means, FaultKind... faults) {
+    Mutation(Safeguard safeguard, Environment means, FaultKind... faults) {
         this(safeguard, means, Optional.empty(), List.of(faults));
     }
 
-    Mutation(Safeguard safeguard, Means means, Optional<World> world, List<FaultKind> faults) {
+    Mutation(
+            Safeguard safeguard, Environment means, Optional<World> world, List<FaultKind> faults) {
         this.safeguard = safeguard;
         this.means = means;
         this.world = world;
@@ -72,7 +74,7 @@ public enum Mutation {
         return safeguard;
     }
 
-    public Means means() {
+    public Environment means() {
         return means;
     }
 

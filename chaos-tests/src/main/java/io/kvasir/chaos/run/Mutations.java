@@ -2,7 +2,7 @@ package io.kvasir.chaos.run;
 
 import io.kvasir.chaos.cluster.LoopDisks;
 import io.kvasir.chaos.cluster.Namespaces;
-import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.launcher.Build;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
@@ -85,7 +85,7 @@ public final class Mutations {
         Optional<String> caught = Optional.empty();
         for (int i = 0; i < ATTEMPTS_MAX && caught.isEmpty(); i++) {
             caught =
-                    mutation.means() == Mutation.Means.SIMULATION
+                    mutation.means() == Mutation.Environment.SIMULATION
                             ? simulated(mutation)
                             : onProcesses(mutation, i);
         }
@@ -158,7 +158,7 @@ public final class Mutations {
                         List.of(),
                         mutation.faults(),
                         mutation.faultsText(),
-                        mutation.means() == Mutation.Means.NAMESPACES
+                        mutation.means() == Mutation.Environment.NAMESPACES
                                 ? BackendKind.NAMESPACES
                                 : BackendKind.PROCESSES,
                         NODES,
@@ -170,11 +170,11 @@ public final class Mutations {
                         /* tlsRollout= */ false,
                         /* allFeatures= */ false,
                         Topology.ONE_REGION);
-        Judgement judgement = new VerifyRun(options, line -> log.accept("  " + line)).run();
+        Verdicts judgement = new VerifyRun(options, line -> log.accept("  " + line)).run();
         return judgement.verdicts().entrySet().stream()
                 .filter(each -> !OF_THE_SERVERS.contains(each.getKey()))
                 .filter(each -> each.getValue() instanceof Verdict.Violated)
-                .map(each -> Judgement.line(each.getKey(), each.getValue()))
+                .map(each -> Verdicts.line(each.getKey(), each.getValue()))
                 .findFirst();
     }
 }

@@ -1,15 +1,15 @@
 package io.kvasir.chaos.run;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
-import io.kvasir.chaos.cluster.OwnCluster;
-import io.kvasir.chaos.cluster.OwnRegions;
+import io.kvasir.chaos.cluster.DisposableCluster;
+import io.kvasir.chaos.cluster.DisposableRegions;
 import io.kvasir.chaos.fault.FaultDriver;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.fault.LinkFaults;
-import io.kvasir.chaos.judge.Judge;
-import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.Checkers;
 import io.kvasir.chaos.judge.LastWriterWins;
+import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.membership.MembershipFaults;
 import io.kvasir.chaos.report.ReportFiles;
 import io.kvasir.chaos.report.RunSummary;
@@ -48,7 +48,7 @@ final class RegionsRun {
 
     private record Region(
             String name,
-            OwnCluster cluster,
+            DisposableCluster cluster,
             RoutingCore core,
             ClusterWatch watch,
             FaultDriver driver) {}
@@ -58,16 +58,17 @@ final class RegionsRun {
         this.log = log;
     }
 
-    Judgement run() throws Exception {
+    Verdicts run() throws Exception {
         WorkloadPlan plan = options.plan();
-        try (OwnRegions own = new OwnRegions();
+        try (DisposableRegions own = new DisposableRegions();
                 Connections connections = new Connections()) {
             SequencedMap<String, List<String>> endpoints = new LinkedHashMap<>();
             for (String name : Topology.REGIONS.subList(0, options.topology().clusters())) {
                 // Few processes, but two routers in one region, which take over each other's links.
                 LocalLayout layout =
                         LocalLayout.of(1, options.nodes(), endpoints.isEmpty() ? 2 : 1);
-                OwnCluster cluster = options.createCluster(options.work().resolve(name), layout);
+                DisposableCluster cluster =
+                        options.createCluster(options.work().resolve(name), layout);
                 own.add(name, cluster);
                 endpoints.put(name, cluster.endpoints());
             }
@@ -85,7 +86,7 @@ final class RegionsRun {
         }
     }
 
-    private void watch(String name, OwnCluster cluster, Connections connections) {
+    private void watch(String name, DisposableCluster cluster, Connections connections) {
         RoutingCore core =
                 RoutingCore.start(
                         RoutingConfig.of(cluster.controlPlaneAddresses()),
@@ -105,7 +106,7 @@ final class RegionsRun {
         VerifyRun.requireHealthy(watch);
     }
 
-    private Judgement judged(OwnRegions own, RegionWorkload workload) throws Exception {
+    private Verdicts judged(DisposableRegions own, RegionWorkload workload) throws Exception {
         regions.getFirst()
                 .driver()
                 .notRun()
@@ -151,7 +152,7 @@ final class RegionsRun {
         verdicts.putAll(changed.verdicts());
         for (int i = 0; i < regions.size(); i++) {
             Region region = regions.get(i);
-            Judge.servers(
+            Checkers.servers(
                             recorder,
                             workload.probes(i),
                             region.cluster().logs().complaints(),
@@ -160,7 +161,7 @@ final class RegionsRun {
                     .forEach((checker, verdict) ->
                             verdicts.put(region.name() + "/" + checker, verdict));
         }
-        Judgement judgement = new Judgement(verdicts);
+        Verdicts judgement = new Verdicts(verdicts);
         ReportFiles.write(
                 options.report(), summary(start, end, judgement, faults), history, recorder);
         return judgement;
@@ -205,7 +206,7 @@ final class RegionsRun {
     }
 
     private RunSummary summary(
-            long start, long end, Judgement judgement, List<FaultRecord> spanning) {
+            long start, long end, Verdicts judgement, List<FaultRecord> spanning) {
         List<FaultRecord> faults = new ArrayList<>(spanning);
         SequencedMap<String, String> logs = new LinkedHashMap<>();
         for (Region region : regions) {

@@ -1,6 +1,6 @@
 package io.kvasir.chaos.run;
 
-import io.kvasir.chaos.cluster.OwnCluster;
+import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.workload.WorkloadPlan;
 import io.kvasir.launcher.Build;
@@ -128,11 +128,11 @@ public record VerifyOptions(
         return used;
     }
 
-    OwnCluster createCluster(Path folder, LocalLayout layout) {
+    DisposableCluster createCluster(Path directory, LocalLayout layout) {
         boolean needsDisks =
                 faults.stream().anyMatch(kind -> kind.needs() == FaultKind.Needs.LOOP_DISKS);
-        return OwnCluster.create(
-                folder,
+        return DisposableCluster.create(
+                directory,
                 layout,
                 backend.make(),
                 needsDisks,
@@ -152,7 +152,8 @@ public record VerifyOptions(
             command.append(" --faults ").append(faultsText);
             command.append(" --backend ").append(backend.word());
             command.append(" --nodes ").append(nodes).append(topology.flags());
-            upgradeFrom.ifPresent(folder -> command.append(" --upgrade-from ").append(folder));
+            upgradeFrom.ifPresent(
+                    directory -> command.append(" --upgrade-from ").append(directory));
             command.append(tlsRollout ? " --tls-rollout" : "");
             command.append(allFeatures ? " --all-features" : "");
         } else {

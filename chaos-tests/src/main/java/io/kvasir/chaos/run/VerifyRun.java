@@ -1,17 +1,17 @@
 package io.kvasir.chaos.run;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
-import io.kvasir.chaos.cluster.OwnCluster;
-import io.kvasir.chaos.cluster.ReplicaCopies;
+import io.kvasir.chaos.cluster.DisposableCluster;
+import io.kvasir.chaos.cluster.ReplicaSnapshots;
 import io.kvasir.chaos.fault.FaultDriver;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.fault.TlsRollout;
 import io.kvasir.chaos.fault.Upgrade;
+import io.kvasir.chaos.judge.Checkers;
 import io.kvasir.chaos.judge.Failover;
-import io.kvasir.chaos.judge.InterimJudge;
-import io.kvasir.chaos.judge.Judge;
-import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.InterimCheckers;
+import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.report.ReportFiles;
 import io.kvasir.chaos.report.RunSummary;
 import io.kvasir.chaos.tls.Connections;
@@ -67,14 +67,14 @@ public final class VerifyRun {
     /// Runs to the end and writes the report.
     ///
     /// @return the judgement; everything that the run started has been stopped
-    public Judgement run() throws Exception {
+    public Verdicts run() throws Exception {
         if (!options.given().isEmpty()) {
             return against(options.given(), options.given(), Optional.empty());
         }
         if (options.topology().clusters() > 1) {
             return new RegionsRun(options, log).run();
         }
-        try (OwnCluster cluster =
+        try (DisposableCluster cluster =
                 options.createCluster(
                         options.work(), LocalLayout.of(CONTROL_PLANES, options.nodes(), ROUTERS))) {
             if (options.topology().stretched()) {
@@ -99,8 +99,8 @@ public final class VerifyRun {
         }
     }
 
-    private Judgement against(
-            List<String> endpoints, List<String> mapSources, Optional<OwnCluster> cluster)
+    private Verdicts against(
+            List<String> endpoints, List<String> mapSources, Optional<DisposableCluster> cluster)
             throws Exception {
         WorkloadPlan plan = options.plan();
         try (connections;
@@ -108,12 +108,12 @@ public final class VerifyRun {
                         RoutingCore.start(
                                 RoutingConfig.of(mapSources), RoutingEvents.NONE, connections);
                 ClusterWatch watch = new ClusterWatch(core);
-                ReplicaCopies copies = new ReplicaCopies(watch, connections);
+                ReplicaSnapshots snapshots = new ReplicaSnapshots(watch, connections);
                 Workload workload =
                         new Workload(
                                 plan,
                                 endpoints,
-                                cluster.map(OwnCluster::dynamoDbEndpoints).orElse(List.of()),
+                                cluster.map(DisposableCluster::dynamoDbEndpoints).orElse(List.of()),
                                 connections,
                                 core,
                                 recorder)) {
@@ -123,28 +123,28 @@ public final class VerifyRun {
             }
             workload.prepare(initialLevel.has(Level.INDEXES));
             features.ifPresent(all -> workload.prepareAllFeatures(all.tenant(), all::scrapeNext));
-            return new Running(watch, copies, workload, cluster).judged();
+            return new Running(watch, snapshots, workload, cluster).judged();
         }
     }
 
     /// The state of a run while its cluster is up.
     private final class Running {
         private final ClusterWatch watch;
-        private final ReplicaCopies copies;
+        private final ReplicaSnapshots snapshots;
         private final Workload workload;
-        private final Optional<OwnCluster> cluster;
+        private final Optional<DisposableCluster> cluster;
         private final Optional<FaultDriver> driver;
         private final Optional<Upgrade> upgrade;
-        private final InterimJudge interim = new InterimJudge();
+        private final InterimCheckers interim = new InterimCheckers();
         private final long start = System.nanoTime();
 
         Running(
                 ClusterWatch watch,
-                ReplicaCopies copies,
+                ReplicaSnapshots snapshots,
                 Workload workload,
-                Optional<OwnCluster> cluster) {
+                Optional<DisposableCluster> cluster) {
             this.watch = watch;
-            this.copies = copies;
+            this.snapshots = snapshots;
             this.workload = workload;
             this.cluster = cluster;
             this.driver =
@@ -161,7 +161,7 @@ public final class VerifyRun {
                                             options.work().resolveSibling("earlier-clients")));
         }
 
-        Judgement judged() throws Exception {
+        Verdicts judged() throws Exception {
             try {
                 work();
                 return finish();
@@ -212,15 +212,15 @@ public final class VerifyRun {
         private void checkSoFar(Optional<String> lacks) throws IOException {
             log.accept(workload.progress());
             History settled = interim.settled(recorder.operations(), System.nanoTime());
-            Judgement found = interim.judge(evidence(settled, lacks, Map.of()));
+            Verdicts found = interim.judge(evidence(settled, lacks, Map.of()));
             if (!found.passes()) {
                 writeUnfinished("the run has not finished");
             }
             for (var each : found.verdicts().entrySet()) {
-                log.accept(Judgement.line(each.getKey(), each.getValue()));
+                log.accept(Verdicts.line(each.getKey(), each.getValue()));
                 recorder.firstDifference(each.getKey())
                         .ifPresent(time -> log.accept("  first seen at " + time));
-                Judgement.parts(each.getValue()).forEach(part -> log.accept("  " + part));
+                Verdicts.parts(each.getValue()).forEach(part -> log.accept("  " + part));
                 Files.writeString(
                         options.report().resolve("status-" + each.getKey() + ".txt"),
                         Instant.now() + "\n" + watch.last().map(Object::toString).orElse(""));
@@ -235,14 +235,14 @@ public final class VerifyRun {
                     recorder);
         }
 
-        private Judgement finish() throws Exception {
+        private Verdicts finish() throws Exception {
             log.accept("workload finished; waiting for the cluster to recover");
             workload.stop();
             long end = System.nanoTime();
             Optional<String> lacks = healed();
             checkSoFar(lacks);
             Workload.LastReading read = workload.readAll(lacks.isEmpty());
-            ReplicaCopies.Compared replicas = copies.atRest();
+            ReplicaSnapshots.Compared replicas = snapshots.atRest();
             // The earlier build's clients use plain text.
             if (upgrade.isPresent() && !options.tlsRollout()) {
                 upgrade.get().letEarlierClientsWork();
@@ -251,8 +251,8 @@ public final class VerifyRun {
                 features.get().check(recorder);
             }
             log.accept("final reads finished; running the checkers");
-            Judge.Evidence evidence = evidence(read, replicas, lacks);
-            Judgement judgement = Judge.judge(evidence);
+            Checkers.Evidence evidence = evidence(read, replicas, lacks);
+            Verdicts judgement = Checkers.judge(evidence);
             ReportFiles.write(
                     options.report(), summary(end, judgement), evidence.history(), recorder);
             if (cluster.isEmpty()) {
@@ -272,9 +272,9 @@ public final class VerifyRun {
                     : watch.awaitWhole(WHOLE_MILLIS_MAX, 0);
         }
 
-        private Judge.Evidence evidence(
+        private Checkers.Evidence evidence(
                 Workload.LastReading read,
-                ReplicaCopies.Compared replicas,
+                ReplicaSnapshots.Compared replicas,
                 Optional<String> lacks) {
             SequencedMap<String, String> unread = new LinkedHashMap<>(read.unread());
             if (!replicas.unlevel().isEmpty()) {
@@ -285,9 +285,9 @@ public final class VerifyRun {
             return evidence(history(read.items(), replicas.checksums()), lacks, unread);
         }
 
-        private Judge.Evidence evidence(
+        private Checkers.Evidence evidence(
                 History history, Optional<String> lacks, Map<String, String> unread) {
-            return new Judge.Evidence(
+            return new Checkers.Evidence(
                     history,
                     recorder,
                     cluster.map(own -> own.logs().complaints()).orElse(List.of()),
@@ -310,7 +310,7 @@ public final class VerifyRun {
             return driver.map(FaultDriver::records).orElse(List.of());
         }
 
-        private RunSummary summary(long end, Judgement judgement) {
+        private RunSummary summary(long end, Verdicts judgement) {
             SequencedMap<FaultKind, String> notRun =
                     driver.map(FaultDriver::notRun).orElse(new LinkedHashMap<>());
             return new RunSummary(
@@ -326,7 +326,7 @@ public final class VerifyRun {
                     faults(),
                     notRun,
                     watch.looks(),
-                    cluster.map(OwnCluster::logTails).orElseGet(LinkedHashMap::new));
+                    cluster.map(DisposableCluster::logTails).orElseGet(LinkedHashMap::new));
         }
     }
 }

@@ -138,9 +138,10 @@ final class CountsRun extends ClusterScenario {
         for (Replica leader : nodes.leaders()) {
             for (KeyspaceId table : TABLES) {
                 TableCount counted = leader.counts().get(table.value());
-                KeyRange held = leader.state().range().intersection(GlobalKey.keyspaceRange(table));
+                KeyRange owned =
+                        leader.state().range().intersection(GlobalKey.keyspaceRange(table));
                 Collection<StoredItem> items =
-                        held == null ? List.of() : storedItems(held).values();
+                        owned == null ? List.of() : storedItems(owned).values();
                 long bytes = items.stream().mapToLong(StoredItem::sizeBytes).sum();
                 // Zero is a count too.
                 checked++;

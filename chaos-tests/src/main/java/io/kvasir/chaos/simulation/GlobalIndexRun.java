@@ -84,12 +84,12 @@ final class GlobalIndexRun extends ClusterScenario {
         this(seed, true);
     }
 
-    /// @param fenced if false, strong reads do not wait for the index, which must be detected
-    GlobalIndexRun(Seed seed, boolean fenced) {
+    /// @param strong if false, strong reads do not wait for the index, which must be detected
+    GlobalIndexRun(Seed seed, boolean strong) {
         super(new SimulatedNodes(new Simulation(seed)), "indexes", SPLITS_MAX);
 
         for (int i = 0; i < PROBERS; i++) {
-            probers.add(new IndexProber(this, nodes, i, fenced, missed::addAll));
+            probers.add(new IndexProber(this, nodes, i, strong, missed::addAll));
         }
     }
 
@@ -157,9 +157,9 @@ final class GlobalIndexRun extends ClusterScenario {
     /// @param others the verdict on the other partitions during the outage
     /// @param silent the verdict on the unresponsive partition, which must be a violation
     /// @param afterwards the verdict on all partitions once it responds again
-    record Silence(Verdict others, Verdict silent, Verdict afterwards) {}
+    record OutageVerdicts(Verdict others, Verdict silent, Verdict afterwards) {}
 
-    Silence runSilence() {
+    OutageVerdicts runSilence() {
         Predicate<Bytes> silent = runWithPart(Pace.SILENT);
         simulation.runFor(REST);
         stopped = true;
@@ -168,7 +168,7 @@ final class GlobalIndexRun extends ClusterScenario {
         Verdict itself = compare(silent);
         paces = _ -> Pace.USUAL;
         simulation.runFor(REST);
-        return new Silence(others, itself, compare(_ -> true));
+        return new OutageVerdicts(others, itself, compare(_ -> true));
     }
 
     /// The effect of a slow index partition on writes. That scenario runs once, instead of `run`.
@@ -249,19 +249,19 @@ final class GlobalIndexRun extends ClusterScenario {
     /// Performs the periodic work of nodes and control planes.
     private void tick() {
         for (String name : nodes.names) {
-            nodes.held(name).ifPresent(held -> tick(name, held));
+            nodes.replicas(name).ifPresent(replica -> tick(name, replica));
         }
         assignRules();
     }
 
-    private void tick(String name, Replicas held) {
+    private void tick(String name, Replicas replica) {
         Feeding known = feeding.get(name);
-        if (known == null || known.of != held) {
+        if (known == null || known.of != replica) {
             known =
                     new Feeding(
-                            held,
+                            replica,
                             new IndexFeeder(
-                                    held,
+                                    replica,
                                     new SimulatedIndexPartitions(
                                             nodes,
                                             name,
@@ -274,10 +274,10 @@ final class GlobalIndexRun extends ClusterScenario {
                                     () -> 0,
                                     Duration.ZERO));
             feeding.put(name, known);
-            nodes.fenceBy(name, known.feeder);
+            nodes.readIndexBy(name, known.feeder);
         }
         known.feeder.sweep();
-        held.sweepStrays();
+        replica.sweepStrays();
     }
 
     /// The indexes that the control plane allows reads from: those backfilled from all table

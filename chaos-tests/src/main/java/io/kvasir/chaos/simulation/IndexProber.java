@@ -33,7 +33,7 @@ final class IndexProber {
     private final GlobalIndexRun run;
     private final SimulatedNodes nodes;
     private final String name;
-    private final boolean fenced;
+    private final boolean strong;
     private final Consumer<List<String>> wrong;
     private final RandomGenerator random;
     private final LaggingRouter router;
@@ -44,18 +44,18 @@ final class IndexProber {
     private int made;
     private int readings;
 
-    /// @param fenced if false, reads do not wait for the index, which must be detected
+    /// @param strong if false, reads do not wait for the index, which must be detected
     /// @param wrong receives a description of what an index failed to show
     IndexProber(
             GlobalIndexRun run,
             SimulatedNodes nodes,
             int id,
-            boolean fenced,
+            boolean strong,
             Consumer<List<String>> wrong) {
         this.run = run;
         this.nodes = nodes;
         this.name = "probe" + id + "-";
-        this.fenced = fenced;
+        this.strong = strong;
         this.wrong = wrong;
         this.random = nodes.simulation.random("index prober " + id);
         this.router = new LaggingRouter(nodes, random);
@@ -114,8 +114,8 @@ final class IndexProber {
         }
         Index index = readable.get(random.nextInt(readable.size()));
         Reading reading = new Reading(index);
-        if (fenced) {
-            new LaggingFence(
+        if (strong) {
+            new LaggingReadIndex(
                             nodes,
                             router,
                             GlobalKey.keyspaceRange(GlobalIndexRun.TABLE),

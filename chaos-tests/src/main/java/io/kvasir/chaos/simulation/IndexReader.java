@@ -88,7 +88,7 @@ final class IndexReader {
             while (true) {
                 List<Part> due = parts.due();
                 if (!due.isEmpty()) {
-                    ask(due);
+                    request(due);
                     return;
                 }
                 Found next = parts.next();
@@ -119,7 +119,7 @@ final class IndexReader {
             return true;
         }
 
-        private void ask(List<Part> due) {
+        private void request(List<Part> due) {
             int[] open = {due.size()};
             for (Part part : due) {
                 router.read(
@@ -128,7 +128,7 @@ final class IndexReader {
                         true,
                         keys -> read(part, keys),
                         (keys, response) -> {
-                            parts.answered(part, keys, response, last(response));
+                            parts.onResponse(part, keys, response, last(response));
                             if (--open[0] == 0) {
                                 step();
                             }

@@ -13,7 +13,7 @@ import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.proto.v1.MapUpdate;
-import io.kvasir.replication.FenceResult;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.map.MapCache;
 import java.time.Duration;
@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
 final class LaggingRouter {
     private static final Duration MESSAGE_MAX = Duration.ofMillis(3);
     private static final Duration AGAIN_MAX = Duration.ofMillis(30);
-    private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(2);
     private static final long STALENESS_MS_MAX = 60_000;
     private static final long NANOS_PER_MS = 1_000_000;
     private static final int ATTEMPTS_MAX = 400;
@@ -65,8 +65,8 @@ final class LaggingRouter {
     }
 
     /// Updates the map with the partitions that a node reported holding.
-    void correct(List<io.kvasir.proto.v1.Partition> held) {
-        cache.correct(held.stream().map(ClusterCodec::fromWire).toList());
+    void correct(List<io.kvasir.proto.v1.Partition> owners) {
+        cache.correct(owners.stream().map(ClusterCodec::fromWire).toList());
     }
 
     private void after(Duration most, Runnable action) {
@@ -127,18 +127,18 @@ final class LaggingRouter {
         private void reach(String node, Partition partition, KeyRange part) {
             Optional<Replica> replica = nodes.replica(node, partition.id());
             if (!strong || replica.isEmpty()) {
-                ask(node, partition, part);
+                query(node, partition, part);
                 return;
             }
             boolean[] over = {false};
-            nodes.simulation.schedule(FENCE_TIMEOUT, () -> once(over, this::again));
+            nodes.simulation.schedule(BARRIER_TIMEOUT, () -> once(over, this::again));
             nodes.simulation.when(
-                    replica.get().log().readFence(),
-                    fence ->
+                    replica.get().log().readBarrier(),
+                    barrier ->
                             once(
                                     over,
-                                    fence instanceof FenceResult.Passed
-                                            ? () -> ask(node, partition, part)
+                                    barrier instanceof ReadIndexResult.Passed
+                                            ? () -> query(node, partition, part)
                                             : this::again));
         }
 
@@ -149,15 +149,15 @@ final class LaggingRouter {
             }
         }
 
-        private void ask(String node, Partition partition, KeyRange part) {
+        private void query(String node, Partition partition, KeyRange part) {
             Optional<StorageService> service = nodes.service(node);
-            boolean tells =
+            boolean reports =
                     nodes.replica(node, partition.id())
-                            .map(held -> held.stalenessNanos(nodes.simulation.nanoTime()))
+                            .map(replica -> replica.stalenessNanos(nodes.simulation.nanoTime()))
                             .map(nanos -> nanos < STALENESS_MS_MAX * NANOS_PER_MS)
                             // The node reports that it holds no such replica.
                             .orElse(true);
-            if (service.isEmpty() || !tells) {
+            if (service.isEmpty() || !reports) {
                 again();
                 return;
             }

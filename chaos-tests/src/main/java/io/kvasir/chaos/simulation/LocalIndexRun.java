@@ -20,7 +20,7 @@ import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
-import io.kvasir.replication.FenceResult;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
@@ -190,8 +190,8 @@ final class LocalIndexRun extends ClusterScenario {
         int[] passed = {0};
         for (Replica leader : serving) {
             simulation.when(
-                    leader.log().readFence(),
-                    fence -> passed[0] += fence instanceof FenceResult.Passed ? 1 : 0);
+                    leader.log().readBarrier(),
+                    barrier -> passed[0] += barrier instanceof ReadIndexResult.Passed ? 1 : 0);
         }
         await(() -> passed[0] == serving.size(), "a leader does not respond");
         TreeMap<Bytes, String> ordered = new TreeMap<>();

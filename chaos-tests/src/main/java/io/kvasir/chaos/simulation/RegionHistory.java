@@ -7,7 +7,7 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.table.Table;
 import io.kvasir.node.partition.command.CommandOutcome;
-import io.kvasir.node.partition.command.TransactionAnswer;
+import io.kvasir.node.partition.command.TransactionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
@@ -34,7 +34,7 @@ import java.util.random.RandomGenerator;
 /// those.
 final class RegionHistory {
     static final int KEYS = 60;
-    static final int LIFE_SECONDS_MAX = 6;
+    static final int LIFETIME_SECONDS_MAX = 6;
 
     final List<String> violations = new ArrayList<>();
 
@@ -106,7 +106,7 @@ final class RegionHistory {
                                 SimulatedRegion.TTL_ATTRIBUTE,
                                 AttributeValue.of(
                                         region.now().getEpochSecond()
-                                                + random.nextInt(LIFE_SECONDS_MAX)))
+                                                + random.nextInt(LIFETIME_SECONDS_MAX)))
                         : Item.of("value", AttributeValue.of(random.nextInt(4)));
         Change change = kind == Kind.DELETE ? new Change.Delete() : ClusterScenario.put(item);
         WriteCommand command = ClusterScenario.plainWrite(key(table, number), change);
@@ -148,17 +148,18 @@ final class RegionHistory {
                         region,
                         new TransactionStep.Prepare(
                                 id, List.of(new TransactionStep.Action(command, false))))
-                instanceof TransactionAnswer.Accepted accepted)) {
+                instanceof TransactionResult.Accepted accepted)) {
             throw SimulatedRegions.failure("not prepared");
         }
         long lock =
-                ((TransactionAnswer.ActionResult.Fine) accepted.actions().getFirst()).lockVersion();
+                ((TransactionResult.ActionResult.Succeeded) accepted.actions().getFirst())
+                        .lockVersion();
         var commit =
                 new TransactionStep.Resolve(
                         id, true, List.of(new LockedKey(command.key(), lock)), lock + 1);
         unresolved.add(() ->
                 region.controlPlane.leader(command.key()).isPresent()
-                        && step(region, commit) instanceof TransactionAnswer.Done);
+                        && step(region, commit) instanceof TransactionResult.Done);
         return commit.version();
     }
 

@@ -7,14 +7,14 @@ import io.kvasir.jobs.region.ReplicaCheck;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.Table;
-import io.kvasir.node.partition.ExpirySweep;
+import io.kvasir.node.partition.TtlSweep;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.v1.CheckReplicasResponse;
 import io.kvasir.proto.v1.TableReplica;
 import io.kvasir.testkit.Seed;
-import io.kvasir.testkit.checker.ExpiryTimes;
+import io.kvasir.testkit.checker.TtlTimes;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
@@ -105,7 +105,7 @@ final class RegionRun extends Scenario {
     private void disableTtlDuringCut() {
         world.isolate(List.of(world.any(history.survivors())));
         for (int i = 0; i < 2; i++) {
-            simulation.runFor(Duration.ofSeconds(ExpirySweep.STEP_SECONDS));
+            simulation.runFor(Duration.ofSeconds(TtlSweep.STEP_SECONDS));
             world.rounds(2);
             world.expires = false;
         }
@@ -156,7 +156,7 @@ final class RegionRun extends Scenario {
     /// Runs until all items have expired that ever will, all changes of replicas are complete, all
     /// writes are settled, and all tombstones are gone.
     private void awaitRest() {
-        simulation.runFor(ExpiryTimes.DELETED_WITHIN.plusSeconds(RegionHistory.LIFE_SECONDS_MAX));
+        simulation.runFor(TtlTimes.DELETED_WITHIN.plusSeconds(RegionHistory.LIFETIME_SECONDS_MAX));
         Instant latest = Collections.max(world.all.stream().map(SimulatedRegion::now).toList());
         long version = HybridTime.ofMillis(latest.plusSeconds(3).toEpochMilli());
         for (int i = 0; history.violations.isEmpty() && !isAtRest(version); i++) {

@@ -113,27 +113,28 @@ final class ShardReader {
         Bytes key = shard.range().start();
         while (key != null) {
             Bytes at = key;
-            Optional<PartitionState> held =
+            Optional<PartitionState> current =
                     serving.get().stream()
                             .map(Replica::state)
                             .filter(state -> state.range().contains(at))
                             .findFirst();
-            ReadChangesResponse answer = held.map(state -> ask(state, shard, from)).orElse(null);
-            if (answer == null || answer.hasError()) {
+            ReadChangesResponse response =
+                    current.map(state -> request(state, shard, from)).orElse(null);
+            if (response == null || response.hasError()) {
                 return;
             }
             // The earlier keys may have come from a leader that has not yet seen a merge.
-            answer.getChangesList().stream()
-                    .filter(change -> !isAnswered(shard, at, ItemCodec.fromWire(change.getKey())))
+            response.getChangesList().stream()
+                    .filter(change -> !hasResponse(shard, at, ItemCodec.fromWire(change.getKey())))
                     .forEach(changes::add);
             // More changes with the last change's version may be missing.
             complete =
                     Math.min(
                             complete,
-                            answer.getMore()
-                                    ? answer.getChangesList().getLast().getVersion() - 1
-                                    : answer.getCompleteTo());
-            key = rest(held.orElseThrow().range(), shard.range());
+                            response.getMore()
+                                    ? response.getChangesList().getLast().getVersion() - 1
+                                    : response.getCompleteTo());
+            key = rest(current.orElseThrow().range(), shard.range());
         }
         long known = complete;
         changes.removeIf(change -> change.getVersion() > known);
@@ -143,25 +144,25 @@ final class ShardReader {
     }
 
     /// @param rest the start of the shard's keys that no response has covered yet
-    private static boolean isAnswered(Shard shard, Bytes rest, Bytes key) {
+    private static boolean hasResponse(Shard shard, Bytes rest, Bytes key) {
         return shard.range().contains(key) && key.compareTo(rest) < 0;
     }
 
     /// The start of the rest of a shard, or null if nothing remains.
-    private static @Nullable Bytes rest(KeyRange held, KeyRange all) {
-        Bytes end = held.end();
+    private static @Nullable Bytes rest(KeyRange owned, KeyRange all) {
+        Bytes end = owned.end();
         return end == null || !all.contains(end) ? null : end;
     }
 
     /// Sends the request synchronously on this thread; nothing in it blocks.
-    private @Nullable ReadChangesResponse ask(PartitionState held, Shard shard, long from) {
+    private @Nullable ReadChangesResponse request(PartitionState owners, Shard shard, long from) {
         String node = nodes.names.get(random.nextInt(nodes.names.size()));
         ReadChangesRequest request =
                 ReadChangesRequest.newBuilder()
                         .setPartition(
                                 PartitionRef.newBuilder()
-                                        .setId(held.partition().value())
-                                        .setEpoch(held.epoch().value()))
+                                        .setId(owners.partition().value())
+                                        .setEpoch(owners.epoch().value()))
                         .setKeyspace(table.value())
                         .setStream(STREAM)
                         .setShard(shard.id())
@@ -180,8 +181,8 @@ final class ShardReader {
         read++;
         Bytes key = ItemCodec.fromWire(change.getKey());
         @Nullable ByteString before = items.get(key);
-        @Nullable ByteString told = change.hasOldImage() ? change.getOldImage() : null;
-        boolean isSame = before == null ? told == null : before.equals(told);
+        @Nullable ByteString reported = change.hasOldImage() ? change.getOldImage() : null;
+        boolean isSame = before == null ? reported == null : before.equals(reported);
         ChangeKind kind =
                 before == null
                         ? ChangeKind.INSERT

@@ -24,7 +24,7 @@ import io.kvasir.node.proposer.WriteReply;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.ItemCodec;
-import io.kvasir.replication.FenceResult;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.testkit.history.Action;
 import io.kvasir.testkit.history.Expectation;
 import io.kvasir.testkit.history.FinalItem;
@@ -88,9 +88,9 @@ final class SimulatedClient {
     }
 
     private void act() {
-        String life = "/" + nodes.simulation.nanoTime() / Duration.ofSeconds(20).toNanos();
+        String incarnation = "/" + nodes.simulation.nanoTime() / Duration.ofSeconds(20).toNanos();
         boolean counter = random.nextInt(4) == 0;
-        String key = (counter ? "n" : "k") + random.nextInt(KEYS) + life;
+        String key = (counter ? "n" : "k") + random.nextInt(KEYS) + incarnation;
         Call call = new Call(key, counter ? counterAction() : itemAction());
         call.attempt();
     }
@@ -130,23 +130,23 @@ final class SimulatedClient {
         void attempt() {
             attempts++;
             String node = target();
-            boolean[] answered = {false};
-            Consumer<Result> answer =
+            boolean[] responded = {false};
+            Consumer<Result> callback =
                     result -> {
-                        if (!answered[0]) {
-                            answered[0] = true;
-                            onAnswer(result);
+                        if (!responded[0]) {
+                            responded[0] = true;
+                            onResponse(result);
                         }
                     };
             nodes.simulation.schedule(
-                    TIMEOUT, () -> answer.accept(new Result.Unknown("no answer from " + node)));
+                    TIMEOUT, () -> callback.accept(new Result.Unknown("no answer from " + node)));
             Optional<Replica> replica = nodes.replica(node);
             if (replica.isEmpty()) {
-                answer.accept(new Result.Rejected(node + " is down"));
+                callback.accept(new Result.Rejected(node + " is down"));
             } else if (action instanceof Action.Read(Action.Consistency consistency)) {
-                read(replica.get(), consistency, answer);
+                read(replica.get(), consistency, callback);
             } else {
-                write(replica.get(), answer);
+                write(replica.get(), callback);
             }
         }
 
@@ -156,16 +156,16 @@ final class SimulatedClient {
             return anywhere ? one : nodes.leader().orElse(one);
         }
 
-        private void onAnswer(Result result) {
+        private void onResponse(Result result) {
             boolean open = result instanceof Result.Unknown;
-            boolean refused = result instanceof Result.Rejected;
+            boolean rejected = result instanceof Result.Rejected;
             mayHaveHappened |= open && !action.isRead();
-            if (action instanceof Action.Add && (open || refused) && attempts < ATTEMPTS_MAX) {
+            if (action instanceof Action.Add && (open || rejected) && attempts < ATTEMPTS_MAX) {
                 nodes.simulation.scheduleNanos(random.nextLong(PAUSE_MAX.toNanos()), this::attempt);
                 return;
             }
             Result ending =
-                    refused && mayHaveHappened
+                    rejected && mayHaveHappened
                             ? new Result.Unknown("an earlier attempt may have happened")
                             : result;
             record(ending);
@@ -189,24 +189,24 @@ final class SimulatedClient {
         }
 
         private void read(
-                Replica replica, Action.Consistency consistency, Consumer<Result> answer) {
+                Replica replica, Action.Consistency consistency, Consumer<Result> callback) {
             switch (consistency) {
                 case STRONG ->
                         nodes.simulation.when(
-                                replica.log().readFence(),
-                                fence -> {
-                                    switch (fence) {
-                                        case FenceResult.Passed(long index) ->
-                                                answer.accept(seen(replica, index, 0));
-                                        case FenceResult.Failed(String reason) ->
-                                                answer.accept(new Result.Rejected(reason));
+                                replica.log().readBarrier(),
+                                barrier -> {
+                                    switch (barrier) {
+                                        case ReadIndexResult.Passed(long index) ->
+                                                callback.accept(seen(replica, index, 0));
+                                        case ReadIndexResult.Failed(String reason) ->
+                                                callback.accept(new Result.Rejected(reason));
                                     }
                                 });
                 case SESSION, EVENTUAL -> {
                     long least = consistency == Action.Consistency.SESSION ? seenIndex : 0;
                     long staleness = replica.stalenessNanos(nodes.simulation.nanoTime());
                     long index = replica.state().applied().index();
-                    answer.accept(
+                    callback.accept(
                             index < least || staleness == Replica.STALENESS_UNKNOWN
                                     ? new Result.Rejected("behind")
                                     : seen(
@@ -223,11 +223,11 @@ final class SimulatedClient {
                     item.value(), new Stamp(1, index, item.stamp().version()), stalenessMs);
         }
 
-        private void write(Replica replica, Consumer<Result> answer) {
+        private void write(Replica replica, Consumer<Result> callback) {
             long deadline = nodes.simulation.nanoTime() + TIMEOUT.toNanos();
             nodes.simulation.when(
                     replica.proposer().submit(List.of(command()), deadline),
-                    reply -> answer.accept(result(reply)));
+                    reply -> callback.accept(result(reply)));
         }
 
         private Result result(WriteReply reply) {

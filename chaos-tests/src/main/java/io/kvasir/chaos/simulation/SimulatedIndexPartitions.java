@@ -5,7 +5,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.node.feed.IndexPartitions;
-import io.kvasir.node.feed.IndexPartitions.Answer;
+import io.kvasir.node.feed.IndexPartitions.StepResult;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.replica.Replica;
@@ -92,7 +92,7 @@ final class SimulatedIndexPartitions implements IndexPartitions {
     }
 
     @Override
-    public CompletableFuture<Answer> send(Partition partition, FeedStep step) {
+    public CompletableFuture<StepResult> send(Partition partition, FeedStep step) {
         FeedRequest request =
                 step.toWire()
                         .setPartition(
@@ -100,20 +100,20 @@ final class SimulatedIndexPartitions implements IndexPartitions {
                                         .setId(partition.id().value())
                                         .setEpoch(partition.epoch().value()))
                         .build();
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        nodes.simulation.schedule(TIMEOUT, () -> answer.complete(Answer.FAILED));
+        CompletableFuture<StepResult> response = new CompletableFuture<>();
+        nodes.simulation.schedule(TIMEOUT, () -> response.complete(StepResult.FAILED));
         Pace pace = step.keys().stream().map(paces).max(Comparator.naturalOrder()).orElseThrow();
         if (pace != Pace.USUAL) {
             if (pace == Pace.SLOW) {
-                nodes.simulation.schedule(SLOW, () -> deliver(partition, request, answer));
+                nodes.simulation.schedule(SLOW, () -> deliver(partition, request, response));
             }
-            return answer;
+            return response;
         }
         int copies = !isRough(6) ? 1 : isRough(3) ? 0 : 2;
         for (int i = 0; i < copies; i++) {
-            later(() -> deliver(partition, request, answer));
+            later(() -> deliver(partition, request, response));
         }
-        return answer;
+        return response;
     }
 
     private void later(Runnable action) {
@@ -126,7 +126,7 @@ final class SimulatedIndexPartitions implements IndexPartitions {
     }
 
     private void deliver(
-            Partition partition, FeedRequest request, CompletableFuture<Answer> answer) {
+            Partition partition, FeedRequest request, CompletableFuture<StepResult> reply) {
         nodes.leader(partition.id())
                 .flatMap(nodes::service)
                 .ifPresentOrElse(
@@ -134,18 +134,18 @@ final class SimulatedIndexPartitions implements IndexPartitions {
                                 service.feed(
                                         request,
                                         nodes.observer(response ->
-                                                later(() -> answer.complete(judged(response))))),
+                                                later(() -> reply.complete(judged(response))))),
                         this::look);
     }
 
-    private Answer judged(FeedResponse response) {
+    private StepResult judged(FeedResponse response) {
         if (!response.hasError()) {
-            return response.getTaken() ? Answer.TAKEN : Answer.SUPERSEDED;
+            return response.getTaken() ? StepResult.TAKEN : StepResult.SUPERSEDED;
         }
         if (response.getError().getCode() == ErrorCode.WRONG_PARTITION.number()) {
             look();
-            return Answer.REDIRECTED;
+            return StepResult.REDIRECTED;
         }
-        return Answer.FAILED;
+        return StepResult.FAILED;
     }
 }

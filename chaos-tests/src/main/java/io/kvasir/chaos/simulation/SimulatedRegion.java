@@ -15,11 +15,11 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Capacity;
-import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import io.kvasir.model.table.TtlStatus;
 import io.kvasir.model.table.managed.Replication;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.bulk.LogTrims;
@@ -166,7 +166,7 @@ final class SimulatedRegion implements ReplicaTables {
                         state,
                         now(),
                         TableChange.ofTimeToLive(TTL_ATTRIBUTE).appliedTo(settings),
-                        ExpiryStatus.ENABLED));
+                        TtlStatus.ENABLED));
     }
 
     @Override
@@ -239,7 +239,7 @@ final class SimulatedRegion implements ReplicaTables {
     }
 
     void deleteExpired() {
-        nodes.held(name).ifPresent(Replicas::sweepExpired);
+        nodes.replicas(name).ifPresent(Replicas::sweepExpired);
     }
 
     private void maintain(Table current) {
@@ -310,11 +310,11 @@ final class SimulatedRegion implements ReplicaTables {
     }
 
     private static List<Bytes> tombstones(Replica leader, KeyspaceId keyspace) {
-        KeyRange held = leader.state().range().intersection(GlobalKey.keyspaceRange(keyspace));
-        return held == null
+        KeyRange owned = leader.state().range().intersection(GlobalKey.keyspaceRange(keyspace));
+        return owned == null
                 ? List.of()
                 : List.copyOf(
-                        ClusterScenario.records(leader, Space.TOMBSTONE.range(held)).keySet());
+                        ClusterScenario.records(leader, Space.TOMBSTONE.range(owned)).keySet());
     }
 
     /// Whether all keys are served, and the table has no tombstones.

@@ -150,20 +150,20 @@ final class StreamRun extends ClusterScenario {
 
     /// The number of changes on each replica while items are written, and after all of them have
     /// exceeded the stream's retention. That scenario runs once, instead of `run`.
-    record Kept(List<Integer> before, List<Integer> after) {}
+    record Retained(List<Integer> before, List<Integer> after) {}
 
-    Kept runUntilTrimmed() {
+    Retained runUntilTrimmed() {
         retentionHours = 0;
         return written(Duration.ZERO);
     }
 
     /// The same scenario, but the changes are old only according to the clock that timestamps them,
     /// which is wrong by then.
-    Kept runWithClocksAhead() {
+    Retained runWithClocksAhead() {
         return written(AHEAD);
     }
 
-    private Kept written(Duration ahead) {
+    private Retained written(Duration ahead) {
         every(SWEEPS, this::sweep);
         setRules();
         startWrites();
@@ -173,7 +173,7 @@ final class StreamRun extends ClusterScenario {
         List<Integer> before = recorded();
         aheadMs.set(ahead.toMillis());
         simulation.runFor(TRIMMED);
-        return new Kept(before, recorded());
+        return new Retained(before, recorded());
     }
 
     private List<Integer> recorded() {

@@ -17,7 +17,7 @@ public enum World {
     /// Routers with stale maps that read a collection while its partition splits.
     PAGES(seed -> new PageRun(seed).run()),
     /// Items that expire while their partition splits and one clock is wrong.
-    EXPIRY(seed -> new ExpiryRun(seed).run()),
+    EXPIRY(seed -> new TtlRun(seed).run()),
     /// Nodes that get the cluster time from delayed heartbeats.
     CLOCKS(seed -> new ClockRun(seed).run()),
     /// Tables that are counted while their partition splits and its leaders change.

@@ -1,6 +1,6 @@
 package io.kvasir.chaos.workload;
 
-import io.kvasir.chaos.workload.DynamoDbCaller.Answer;
+import io.kvasir.chaos.workload.DynamoDbCaller.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -24,7 +24,7 @@ record AccessClient(String table, DynamoDbCaller tenant, RandomGenerator random,
         String request =
                 "{\"TableName\":\"%s\",\"ResourcePolicy\":\"%s\"%s}"
                         .formatted(table, policy.replace("\"", "\\\""), TableClient.creating());
-        if (admin.call("CreateTable", request) instanceof Answer.Failed failed) {
+        if (admin.call("CreateTable", request) instanceof Response.Failed failed) {
             throw new IllegalStateException("cannot create " + table + ": " + failed);
         }
     }
@@ -40,16 +40,16 @@ record AccessClient(String table, DynamoDbCaller tenant, RandomGenerator random,
                                 table,
                                 operation.equals("PutItem") ? "Item" : "Key",
                                 DynamoDbCaller.json(place.keyItem()));
-        Answer answer = tenant.call(operation, request);
+        Response response = tenant.call(operation, request);
         boolean denied =
-                answer instanceof Answer.Failed failed
+                response instanceof Response.Failed failed
                         && failed.type().equals("AccessDeniedException");
-        if (denied || answer instanceof Answer.Done) {
+        if (denied || response instanceof Response.Done) {
             recorder.compared(
                     CHECKER,
                     1,
                     allowed == denied
-                            ? List.of(operation + " of " + place + " returned " + answer)
+                            ? List.of(operation + " of " + place + " returned " + response)
                             : List.of());
             tenant.changeRouter();
         }

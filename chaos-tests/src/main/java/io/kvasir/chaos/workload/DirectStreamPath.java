@@ -68,7 +68,7 @@ final class DirectStreamPath implements StreamAccessPath {
     }
 
     @Override
-    public List<Part> shards(String table) throws NotTold {
+    public List<Part> shards(String table) throws StreamUnavailable {
         List<Shard> shards =
                 call(by ->
                         table(table, by)
@@ -88,7 +88,7 @@ final class DirectStreamPath implements StreamAccessPath {
     }
 
     @Override
-    public Page read(String table, String shard, String iterator) throws NotTold {
+    public Page read(String table, String shard, String iterator) throws StreamUnavailable {
         BigInteger[] place = new BigInteger(iterator).divideAndRemainder(RANKS);
         Position after = new Position(place[0].longValue(), place[1].intValue());
         Duration wait = random.nextInt(4) == 0 ? WAIT : Duration.ZERO;
@@ -107,11 +107,11 @@ final class DirectStreamPath implements StreamAccessPath {
                                                         wait),
                                                 by)));
         return new Page(
-                page.changes().stream().map(change -> told(shard, change)).toList(),
+                page.changes().stream().map(change -> toChange(shard, change)).toList(),
                 page.next().map(next -> sequence(next).toString()));
     }
 
-    private static StreamedChange told(String shard, Change change) {
+    private static StreamedChange toChange(String shard, Change change) {
         return new StreamedChange(
                 shard,
                 sequence(change.position()),
@@ -127,16 +127,17 @@ final class DirectStreamPath implements StreamAccessPath {
                 .add(BigInteger.valueOf(position.rank()));
     }
 
-    private <T> T call(Function<Caller, CompletableFuture<T>> question) throws NotTold {
+    private <T> T call(Function<Caller, CompletableFuture<T>> request) throws StreamUnavailable {
         try {
             return DataPlane.await(
-                    question.apply(
+                    request.apply(
                             Caller.anonymous(
                                     "verify",
                                     Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS))));
         } catch (RequestFailedException e) {
             recorder.failed(name(), e.code(), e.failure().message());
-            throw new NotTold(e.code() + ": " + e.failure().message(), WRONG.contains(e.code()));
+            throw new StreamUnavailable(
+                    e.code() + ": " + e.failure().message(), WRONG.contains(e.code()));
         }
     }
 }

@@ -2,7 +2,7 @@ package io.kvasir.chaos.workload;
 
 import static io.kvasir.chaos.workload.DynamoDbCaller.json;
 
-import io.kvasir.chaos.workload.DynamoDbCaller.Answer;
+import io.kvasir.chaos.workload.DynamoDbCaller.Response;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.testkit.history.Action;
 import io.kvasir.testkit.history.Result;
@@ -42,24 +42,25 @@ final class DynamoDbBatchClient implements Step {
     @Override
     public void run() {
         boolean reads = random.nextInt(3) == 0;
-        Map<KeyPool.Life, Action> actions = new LinkedHashMap<>();
+        Map<KeyPool.Incarnation, Action> actions = new LinkedHashMap<>();
         for (int left = 1 + random.nextInt(ITEMS_MAX); left > 0; left--) {
-            KeyPool.Life life = keys.pick(random);
-            if (!life.isCounter()) {
+            KeyPool.Incarnation incarnation = keys.pick(random);
+            if (!incarnation.isCounter()) {
                 actions.put(
-                        life, reads ? new Action.Read(Action.Consistency.STRONG) : writeAction());
+                        incarnation,
+                        reads ? new Action.Read(Action.Consistency.STRONG) : writeAction());
             }
         }
         if (!actions.isEmpty()) {
             long invoked = Recorder.now();
-            Answer answer =
+            Response response =
                     reads
                             ? call(
                                     "BatchGetItem",
                                     actions,
                                     "{\"ConsistentRead\":true,\"Keys\":[%s]}")
                             : call("BatchWriteItem", actions, "[%s]");
-            actions.forEach((life, action) -> ended(life, action, invoked, answer));
+            actions.forEach((incarnation, action) -> ended(incarnation, action, invoked, response));
         }
     }
 
@@ -70,12 +71,13 @@ final class DynamoDbBatchClient implements Step {
     }
 
     /// @param ofTable the request template for one table, with a placeholder for the items
-    private Answer call(String operation, Map<KeyPool.Life, Action> actions, String ofTable) {
+    private Response call(
+            String operation, Map<KeyPool.Incarnation, Action> actions, String ofTable) {
         Map<String, String> tables = new TreeMap<>();
-        actions.forEach((life, action) ->
+        actions.forEach((incarnation, action) ->
                 tables.merge(
-                        life.place().table(),
-                        part(life.place(), action),
+                        incarnation.place().table(),
+                        part(incarnation.place(), action),
                         (before, more) -> before + "," + more));
         StringBuilder requests = new StringBuilder();
         tables.forEach((table, parts) ->
@@ -92,13 +94,14 @@ final class DynamoDbBatchClient implements Step {
         return action.isRead() ? key : "{\"DeleteRequest\":{\"Key\":" + key + "}}";
     }
 
-    private void ended(KeyPool.Life life, Action action, long invoked, Answer answer) {
-        Function<Answer.Done, Result> done =
+    private void ended(
+            KeyPool.Incarnation incarnation, Action action, long invoked, Response response) {
+        Function<Response.Done, Result> done =
                 action.isRead()
-                        ? body -> seen(body, life.place())
-                        : body -> written(body, life.place());
-        Result result = answer.result(done);
-        ItemPlace place = life.place();
+                        ? body -> seen(body, incarnation.place())
+                        : body -> written(body, incarnation.place());
+        Result result = response.result(done);
+        ItemPlace place = incarnation.place();
         recorder.operation(
                 ACCESS_PATH,
                 place.table(),
@@ -107,22 +110,22 @@ final class DynamoDbBatchClient implements Step {
                 action,
                 invoked,
                 result);
-        life.learn(action, result);
+        incarnation.learn(action, result);
     }
 
     /// Items returned as unprocessed for a table may still have been written.
-    private static Result written(Answer.Done answer, ItemPlace place) {
-        return answer.of("UnprocessedItems").has(place.table())
+    private static Result written(Response.Done response, ItemPlace place) {
+        return response.of("UnprocessedItems").has(place.table())
                 ? new Result.Unknown("returned as unprocessed")
                 : new Result.Written(Stamp.NONE);
     }
 
-    private static Result seen(Answer.Done answer, ItemPlace place) {
-        return answer.of("UnprocessedKeys").has(place.table())
+    private static Result seen(Response.Done response, ItemPlace place) {
+        return response.of("UnprocessedKeys").has(place.table())
                 ? new Result.Rejected("returned as unprocessed")
                 : Result.Seen.of(
                         ItemPlace.shown(
-                                answer.of("Responses").items(place.table()).stream()
+                                response.of("Responses").items(place.table()).stream()
                                         .filter(item ->
                                                 AttributeValue.of(place.key())
                                                         .equals(item.get(ItemPlace.KEY)))

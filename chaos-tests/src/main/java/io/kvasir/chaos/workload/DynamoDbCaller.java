@@ -70,8 +70,8 @@ final class DynamoDbCaller implements AutoCloseable {
     }
 
     /// The outcome of a request.
-    sealed interface Answer {
-        record Done(MapValue body) implements Answer {
+    sealed interface Response {
+        record Done(MapValue body) implements Response {
             Optional<Item> item(String name) {
                 return body.entries().get(name) instanceof MapValue map
                         ? Optional.of(JsonItems.item(map, JsonFormat.DYNAMODB))
@@ -113,7 +113,7 @@ final class DynamoDbCaller implements AutoCloseable {
 
         /// @param type the exception type, such as `ConditionalCheckFailedException`
         /// @param unknown whether the request may have taken effect
-        record Failed(String type, String message, boolean unknown) implements Answer {}
+        record Failed(String type, String message, boolean unknown) implements Response {}
 
         /// Converts this outcome to a history result.
         default Result result(Function<Done, Result> ofDone) {
@@ -137,17 +137,17 @@ final class DynamoDbCaller implements AutoCloseable {
 
     /// @param operation such as `PutItem`
     /// @param body JSON
-    Answer call(String operation, String body) {
+    Response call(String operation, String body) {
         return send("DynamoDB_20120810." + operation, body);
     }
 
     /// @param operation a Streams operation, such as `GetRecords`
     /// @param body JSON
-    Answer callStreams(String operation, String body) {
+    Response callStreams(String operation, String body) {
         return send("DynamoDBStreams_20120810." + operation, body);
     }
 
-    private Answer send(String target, String body) {
+    private Response send(String target, String body) {
         Connections.Http current = http.get();
         URI uri = URI.create(current.scheme() + "://" + endpoints.get(at) + "/");
         HttpRequest.Builder request =
@@ -162,12 +162,12 @@ final class DynamoDbCaller implements AutoCloseable {
         try {
             HttpResponse<String> reply =
                     current.client().send(request.build(), HttpResponse.BodyHandlers.ofString());
-            MapValue told = (MapValue) JsonItems.readValue(reply.body());
+            MapValue reported = (MapValue) JsonItems.readValue(reply.body());
             return reply.statusCode() == DONE
-                    ? new Answer.Done(told)
-                    : new Answer.Failed(
-                            text(told, "__type").replaceFirst(".*#", ""),
-                            text(told, "message"),
+                    ? new Response.Done(reported)
+                    : new Response.Failed(
+                            text(reported, "__type").replaceFirst(".*#", ""),
+                            text(reported, "message"),
                             reply.statusCode() == SERVER_AT_FAULT);
         } catch (ConnectException | HttpConnectTimeoutException e) {
             return failed(e, /* unknown= */ false);
@@ -202,9 +202,9 @@ final class DynamoDbCaller implements AutoCloseable {
         at = (at + 1) % endpoints.size();
     }
 
-    private Answer failed(Exception e, boolean unknown) {
+    private Response failed(Exception e, boolean unknown) {
         changeRouter();
-        return new Answer.Failed(
+        return new Response.Failed(
                 e.getClass().getSimpleName(), String.valueOf(e.getMessage()), unknown);
     }
 

@@ -2,7 +2,7 @@ package io.kvasir.chaos.workload;
 
 import static io.kvasir.chaos.workload.DynamoDbCaller.json;
 
-import io.kvasir.chaos.workload.DynamoDbCaller.Answer;
+import io.kvasir.chaos.workload.DynamoDbCaller.Response;
 import io.kvasir.testkit.history.ListTransaction;
 import io.kvasir.testkit.history.ListTransaction.Ending;
 import io.kvasir.testkit.history.ListTransaction.Step.Append;
@@ -46,12 +46,12 @@ final class DynamoDbListClient implements Step {
 
     private void read(ItemPlace place) {
         long invoked = Recorder.now();
-        Answer answer =
+        Response response =
                 caller.call(
                         "GetItem",
                         "{\"TableName\":\"%s\",\"Key\":%s,\"ConsistentRead\":true}"
                                 .formatted(place.table(), json(place.keyItem())));
-        if (answer instanceof Answer.Done done) {
+        if (response instanceof Response.Done done) {
             List<Long> values = done.item("Item").map(TransactionClient::values).orElse(List.of());
             record(invoked, new ReadList(TransactionClient.name(place), values), Ending.COMMITTED);
         } else {
@@ -68,7 +68,7 @@ final class DynamoDbListClient implements Step {
         long value = recorder.nextId();
         keys.appended(place);
         long invoked = Recorder.now();
-        Answer answer =
+        Response response =
                 caller.call(
                         "UpdateItem",
                         """
@@ -80,9 +80,10 @@ final class DynamoDbListClient implements Step {
         record(
                 invoked,
                 new Append(TransactionClient.name(place), value),
-                switch (answer) {
-                    case Answer.Done _ -> Ending.COMMITTED;
-                    case Answer.Failed failed -> failed.unknown() ? Ending.UNKNOWN : Ending.ABORTED;
+                switch (response) {
+                    case Response.Done _ -> Ending.COMMITTED;
+                    case Response.Failed failed ->
+                            failed.unknown() ? Ending.UNKNOWN : Ending.ABORTED;
                 });
     }
 

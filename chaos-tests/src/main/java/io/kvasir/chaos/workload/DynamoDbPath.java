@@ -42,7 +42,7 @@ final class DynamoDbPath implements AccessPath {
     public Result perform(
             ItemPlace place, Action action, ClientSession session, Optional<String> token) {
         String statement = random.nextBoolean() ? statement(place, action) : "";
-        DynamoDbCaller.Answer answer =
+        DynamoDbCaller.Response response =
                 statement.isEmpty()
                         ? request(place, action)
                         : caller.call(
@@ -50,7 +50,7 @@ final class DynamoDbPath implements AccessPath {
                                 "{\"Statement\":\"%s\",\"ConsistentRead\":%s}"
                                         .formatted(
                                                 statement.replace("\"", "\\\""), action.isRead()));
-        return answer.result(done ->
+        return response.result(done ->
                 switch (action) {
                     case Action.Read _ ->
                             Result.Seen.of(
@@ -68,7 +68,7 @@ final class DynamoDbPath implements AccessPath {
                 });
     }
 
-    private DynamoDbCaller.Answer request(ItemPlace place, Action action) {
+    private DynamoDbCaller.Response request(ItemPlace place, Action action) {
         return switch (action) {
             case Action.Read _ ->
                     call("GetItem", place, "Key", place.keyItem(), "\"ConsistentRead\":true");
@@ -91,7 +91,7 @@ final class DynamoDbPath implements AccessPath {
     }
 
     /// @param more additional request fields; may be empty
-    private DynamoDbCaller.Answer call(
+    private DynamoDbCaller.Response call(
             String operation, ItemPlace place, String name, Item item, String more) {
         return caller.call(
                 operation,

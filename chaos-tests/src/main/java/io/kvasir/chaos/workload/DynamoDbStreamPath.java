@@ -1,6 +1,6 @@
 package io.kvasir.chaos.workload;
 
-import io.kvasir.chaos.workload.DynamoDbCaller.Answer;
+import io.kvasir.chaos.workload.DynamoDbCaller.Response;
 import io.kvasir.model.item.Item;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -38,14 +38,14 @@ final class DynamoDbStreamPath implements StreamAccessPath {
     }
 
     @Override
-    public List<Part> shards(String table) throws NotTold {
+    public List<Part> shards(String table) throws StreamUnavailable {
         List<Part> shards = new ArrayList<>();
         String from = "";
         while (true) {
-            Answer.Done stream =
+            Response.Done stream =
                     call("DescribeStream", "{\"StreamArn\":\"%s\"%s}".formatted(arn(table), from))
                             .of("StreamDescription");
-            for (Answer.Done shard : stream.all("Shards")) {
+            for (Response.Done shard : stream.all("Shards")) {
                 shards.add(new Part(shard.text("ShardId"), parent(shard)));
             }
             if (!stream.has("LastEvaluatedShardId")) {
@@ -57,17 +57,17 @@ final class DynamoDbStreamPath implements StreamAccessPath {
         }
     }
 
-    private static Optional<String> parent(Answer.Done shard) {
+    private static Optional<String> parent(Response.Done shard) {
         return Optional.of(shard.text("ParentShardId")).filter(id -> !id.isEmpty());
     }
 
-    private String arn(String table) throws NotTold {
+    private String arn(String table) throws StreamUnavailable {
         String known = names.get(table);
         if (known == null) {
-            List<Answer.Done> streams =
+            List<Response.Done> streams =
                     call("ListStreams", "{\"TableName\":\"" + table + "\"}").all("Streams");
             if (streams.isEmpty()) {
-                throw new NotTold(table + " has no stream", true);
+                throw new StreamUnavailable(table + " has no stream", true);
             }
             known = streams.getFirst().text("StreamArn");
             names.put(table, known);
@@ -76,7 +76,8 @@ final class DynamoDbStreamPath implements StreamAccessPath {
     }
 
     @Override
-    public String iterator(String table, String shard, Optional<BigInteger> last) throws NotTold {
+    public String iterator(String table, String shard, Optional<BigInteger> last)
+            throws StreamUnavailable {
         String place =
                 last.map(sequence ->
                                 "\"AFTER_SEQUENCE_NUMBER\",\"SequenceNumber\":\""
@@ -91,18 +92,18 @@ final class DynamoDbStreamPath implements StreamAccessPath {
     }
 
     @Override
-    public Page read(String table, String shard, String iterator) throws NotTold {
+    public Page read(String table, String shard, String iterator) throws StreamUnavailable {
         if (random.nextInt(READS_PER_ROUTER) == 0) {
             caller.changeRouter();
         }
-        Answer.Done page = call("GetRecords", "{\"ShardIterator\":\"" + iterator + "\"}");
+        Response.Done page = call("GetRecords", "{\"ShardIterator\":\"" + iterator + "\"}");
         return new Page(
-                page.all("Records").stream().map(record -> told(shard, record)).toList(),
+                page.all("Records").stream().map(record -> toChange(shard, record)).toList(),
                 Optional.of(page.text("NextShardIterator")).filter(next -> !next.isEmpty()));
     }
 
-    private static StreamedChange told(String shard, Answer.Done record) {
-        Answer.Done change = record.of("dynamodb");
+    private static StreamedChange toChange(String shard, Response.Done record) {
+        Response.Done change = record.of("dynamodb");
         return new StreamedChange(
                 shard,
                 new BigInteger(change.text("SequenceNumber")),
@@ -112,11 +113,11 @@ final class DynamoDbStreamPath implements StreamAccessPath {
                 change.item("NewImage"));
     }
 
-    private Answer.Done call(String operation, String body) throws NotTold {
+    private Response.Done call(String operation, String body) throws StreamUnavailable {
         return switch (caller.callStreams(operation, body)) {
-            case Answer.Done done -> done;
-            case Answer.Failed(String type, String message, _) ->
-                    throw new NotTold(
+            case Response.Done done -> done;
+            case Response.Failed(String type, String message, _) ->
+                    throw new StreamUnavailable(
                             operation + ": " + type + ": " + message, WRONG.contains(type));
         };
     }

@@ -1,6 +1,6 @@
 package io.kvasir.chaos.workload;
 
-import io.kvasir.chaos.workload.StreamClient.Heard;
+import io.kvasir.chaos.workload.StreamClient.Received;
 import io.kvasir.client.ChangeGroup;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
@@ -23,7 +23,7 @@ final class GroupClient implements AutoCloseable {
 
     private final List<ChangeGroup> members;
     private final Recorder recorder;
-    private final Map<String, List<Heard>> received = new LinkedHashMap<>();
+    private final Map<String, List<Received>> received = new LinkedHashMap<>();
 
     /// @param client owned by the caller
     GroupClient(String table, KvasirClient client, Recorder recorder) {
@@ -54,20 +54,20 @@ final class GroupClient implements AutoCloseable {
         }
         for (TakenChange each : batch.changes()) {
             BigInteger sequence = new BigInteger(each.sequenceNumber());
-            List<Heard> ofItem =
+            List<Received> ofItem =
                     received.computeIfAbsent(
                             StreamedChange.name(each.change().key()), _ -> new ArrayList<>());
             if (ofItem.isEmpty() || ofItem.getLast().sequence().compareTo(sequence) < 0) {
-                ofItem.add(new Heard(sequence, 0));
+                ofItem.add(new Received(sequence, 0));
             }
         }
     }
 
     /// Takes the remaining changes after the members' threads have ended, and compares.
-    void finish(Map<String, List<Heard>> stream) throws InterruptedException {
-        Map<String, List<Heard>> expected = new LinkedHashMap<>(stream);
+    void finish(Map<String, List<Received>> stream) throws InterruptedException {
+        Map<String, List<Received>> expected = new LinkedHashMap<>(stream);
         expected.replaceAll((_, changes) ->
-                changes.stream().map(each -> new Heard(each.sequence(), 0)).toList());
+                changes.stream().map(each -> new Received(each.sequence(), 0)).toList());
         members.getFirst().close();
         long end = Recorder.now() + TIMEOUT.toNanos();
         while (!received.equals(expected) && Recorder.now() - end < 0) {

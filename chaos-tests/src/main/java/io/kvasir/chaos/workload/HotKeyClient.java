@@ -48,36 +48,38 @@ final class HotKeyClient implements Step {
         if (steps++ % STEPS_PER_BURST != 0) {
             return;
         }
-        KeyPool.Life life = keys.pick(random);
+        KeyPool.Incarnation incarnation = keys.pick(random);
         Action write =
-                life.isCounter()
+                incarnation.isCounter()
                         ? new Action.Add(1)
                         : new Action.Put("c" + firstNumber + "-" + steps);
         List<CompletableFuture<Void>> callers = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < CALLERS; i++) {
                 int number = firstNumber + i;
-                callers.add(CompletableFuture.runAsync(() -> call(number, life, write), threads));
+                callers.add(
+                        CompletableFuture.runAsync(
+                                () -> call(number, incarnation, write), threads));
             }
         }
         callers.forEach(CompletableFuture::join);
     }
 
-    private void call(int number, KeyPool.Life life, Action write) {
+    private void call(int number, KeyPool.Incarnation incarnation, Action write) {
         if (number == firstNumber) {
-            perform(number, life, write);
+            perform(number, incarnation, write);
         }
         for (int i = 0; i < READS_PER_CALLER; i++) {
-            perform(number, life, new Action.Read(Action.Consistency.STRONG));
+            perform(number, incarnation, new Action.Read(Action.Consistency.STRONG));
         }
     }
 
-    private void perform(int number, KeyPool.Life life, Action action) {
-        ItemPlace place = life.place();
+    private void perform(int number, KeyPool.Incarnation incarnation, Action action) {
+        ItemPlace place = incarnation.place();
         long invoked = Recorder.now();
         Result result = path.perform(place, action, new ClientSession(), Optional.empty());
         String key = place.table() + "/" + place.key();
         recorder.operation(path.name(), place.table(), number, key, action, invoked, result);
-        life.learn(action, result);
+        incarnation.learn(action, result);
     }
 }

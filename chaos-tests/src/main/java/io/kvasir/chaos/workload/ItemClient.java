@@ -33,44 +33,47 @@ final class ItemClient implements Step {
 
     @Override
     public void run() {
-        KeyPool.Life life = keys.pick(random);
-        Action action = life.isCounter() ? counterAction() : registerAction(life);
+        KeyPool.Incarnation incarnation = keys.pick(random);
+        Action action = incarnation.isCounter() ? counterAction() : registerAction(incarnation);
         if (!path.takes(action)) {
             action = new Action.Read(Consistency.STRONG);
         }
         boolean token =
                 !action.isRead() && path.takesTokens() && random.nextInt(100) < TOKEN_PERCENT;
         long invoked = Recorder.now();
-        Result result = token ? underToken(life, action) : perform(life, action, Optional.empty());
+        Result result =
+                token
+                        ? underToken(incarnation, action)
+                        : perform(incarnation, action, Optional.empty());
         recorder.operation(
                 path.name(),
-                life.place().table(),
+                incarnation.place().table(),
                 number,
-                life.place().table() + "/" + life.place().key(),
+                incarnation.place().table() + "/" + incarnation.place().key(),
                 action,
                 invoked,
                 result);
-        life.learn(action, result);
+        incarnation.learn(action, result);
     }
 
     /// Retries a write with the same token until its outcome is known. Occasionally sends a
     /// duplicate afterwards, as a network might; the write must not apply twice.
-    private Result underToken(KeyPool.Life life, Action action) {
+    private Result underToken(KeyPool.Incarnation incarnation, Action action) {
         Optional<String> token = Optional.of("c" + number + "-" + random.nextLong());
-        Result result = perform(life, action, token);
+        Result result = perform(incarnation, action, token);
         for (int i = 0; i < TOKEN_RETRIES_MAX && result instanceof Result.Unknown; i++) {
-            Result again = perform(life, action, token);
+            Result again = perform(incarnation, action, token);
             // A rejected retry says nothing about earlier attempts.
             result = again instanceof Result.Rejected ? result : again;
         }
         if (random.nextInt(100) < DUPLICATE_PERCENT && result instanceof Result.Added) {
-            var _ = perform(life, action, token);
+            var _ = perform(incarnation, action, token);
         }
         return result;
     }
 
-    private Result perform(KeyPool.Life life, Action action, Optional<String> token) {
-        return path.perform(life.place(), action, session, token);
+    private Result perform(KeyPool.Incarnation incarnation, Action action, Optional<String> token) {
+        return path.perform(incarnation.place(), action, session, token);
     }
 
     private Action counterAction() {
@@ -81,7 +84,7 @@ final class ItemClient implements Step {
         return new Action.Read(readConsistency(throwOf100 - 55, 45));
     }
 
-    private Action registerAction(KeyPool.Life life) {
+    private Action registerAction(KeyPool.Incarnation incarnation) {
         int throwOf100 = random.nextInt(100);
         if (throwOf100 < 50) {
             return new Action.Read(readConsistency(throwOf100, 50));
@@ -89,7 +92,7 @@ final class ItemClient implements Step {
         if (throwOf100 < 74) {
             return new Action.Put(unique());
         }
-        Expectation expected = expectation(life.lastSeen());
+        Expectation expected = expectation(incarnation.lastSeen());
         if (throwOf100 < 90) {
             return new Action.PutIf(expected, unique());
         }

@@ -14,14 +14,14 @@ final class KeyPool {
     static final int UNKNOWN_MAX = 6;
 
     /// One key from its first use to its last.
-    static final class Life {
+    static final class Incarnation {
         private final ItemPlace place;
         private final boolean counter;
         private int operations;
         private int unknown;
         private @Nullable String lastSeen;
 
-        private Life(ItemPlace place, boolean counter) {
+        private Incarnation(ItemPlace place, boolean counter) {
             this.place = place;
             this.counter = counter;
         }
@@ -68,7 +68,7 @@ final class KeyPool {
     }
 
     private final List<String> tables;
-    private final List<Life> lives = new ArrayList<>();
+    private final List<Incarnation> incarnations = new ArrayList<>();
     private final List<ItemPlace> all = new ArrayList<>();
     private int made;
 
@@ -76,30 +76,31 @@ final class KeyPool {
     KeyPool(List<String> tables, int keysPerTable) {
         this.tables = List.copyOf(tables);
         for (int i = 0; i < tables.size() * keysPerTable; i++) {
-            lives.add(born(i));
+            incarnations.add(born(i));
         }
     }
 
-    private Life born(int slot) {
+    private Incarnation born(int slot) {
         String table = tables.get(slot % tables.size());
         boolean counter = slot / tables.size() % 4 == 3;
         ItemPlace place =
                 new ItemPlace(table, (counter ? "count-" : "text-") + slot + "-" + made++);
         all.add(place);
-        return new Life(place, counter);
+        return new Incarnation(place, counter);
     }
 
     /// Picks a key for one operation.
-    synchronized Life pick(RandomGenerator random) {
+    synchronized Incarnation pick(RandomGenerator random) {
         // The minimum of two draws makes the first keys hot.
-        int slot = Math.min(random.nextInt(lives.size()), random.nextInt(lives.size()));
-        Life life = lives.get(slot);
-        if (!life.use()) {
-            life = born(slot);
-            life.use();
-            lives.set(slot, life);
+        int slot =
+                Math.min(random.nextInt(incarnations.size()), random.nextInt(incarnations.size()));
+        Incarnation incarnation = incarnations.get(slot);
+        if (!incarnation.use()) {
+            incarnation = born(slot);
+            incarnation.use();
+            incarnations.set(slot, incarnation);
         }
-        return life;
+        return incarnation;
     }
 
     /// Every key ever used.

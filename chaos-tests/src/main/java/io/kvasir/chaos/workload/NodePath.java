@@ -103,7 +103,7 @@ public final class NodePath implements AccessPath {
             return new Result.Rejected("the map has no node of partition " + partition.id());
         }
         Node node = nodes.get(random.nextInt(nodes.size()));
-        PartitionRef asked =
+        PartitionRef requested =
                 PartitionRef.newBuilder()
                         .setId(partition.id().value())
                         .setEpoch(partition.epoch().value())
@@ -113,8 +113,8 @@ public final class NodePath implements AccessPath {
                         .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
         try {
             return action instanceof Action.Put(String value)
-                    ? put(stub, asked, key, place.holding(value))
-                    : read(stub, asked, key, action.isStrong());
+                    ? put(stub, requested, key, place.holding(value))
+                    : read(stub, requested, key, action.isStrong());
         } catch (StatusRuntimeException e) {
             String reason = node.id() + ": " + e.getStatus();
             return action.isRead() ? new Result.Rejected(reason) : new Result.Unknown(reason);
@@ -122,11 +122,14 @@ public final class NodePath implements AccessPath {
     }
 
     private Result read(
-            StorageGrpc.StorageBlockingStub stub, PartitionRef asked, Bytes key, boolean strong) {
+            StorageGrpc.StorageBlockingStub stub,
+            PartitionRef requested,
+            Bytes key,
+            boolean strong) {
         ReadResponse reply =
                 stub.read(
                         ReadRequest.newBuilder()
-                                .setPartition(asked)
+                                .setPartition(requested)
                                 .setConsistency(strong ? Consistency.STRONG : Consistency.EVENTUAL)
                                 .setStalenessMaxMs(STALENESS_MILLIS_MAX)
                                 .setKeys(KeysRead.newBuilder().addKeys(ItemCodec.toWire(key)))
@@ -141,17 +144,17 @@ public final class NodePath implements AccessPath {
                         : Optional.empty();
         return new Result.Seen(
                 ItemPlace.shown(found),
-                new Stamp(asked.getId(), reply.getAppliedIndex(), item.getVersion()),
+                new Stamp(requested.getId(), reply.getAppliedIndex(), item.getVersion()),
                 // The response must keep both its own bound and the requested one.
                 Math.min(reply.getStalenessMs(), STALENESS_MILLIS_MAX));
     }
 
     private Result put(
-            StorageGrpc.StorageBlockingStub stub, PartitionRef asked, Bytes key, Item item) {
+            StorageGrpc.StorageBlockingStub stub, PartitionRef requested, Bytes key, Item item) {
         WriteResponse reply =
                 stub.write(
                         WriteRequest.newBuilder()
-                                .setPartition(asked)
+                                .setPartition(requested)
                                 .addOperations(
                                         WriteOperation.newBuilder()
                                                 .setKey(ItemCodec.toWire(key))
@@ -168,7 +171,7 @@ public final class NodePath implements AccessPath {
         return result.hasError()
                 ? failed(result.getError())
                 : new Result.Written(
-                        new Stamp(asked.getId(), reply.getAppliedIndex(), result.getVersion()));
+                        new Stamp(requested.getId(), reply.getAppliedIndex(), result.getVersion()));
     }
 
     private Result failed(StorageError error) {

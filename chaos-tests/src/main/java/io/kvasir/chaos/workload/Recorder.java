@@ -24,9 +24,9 @@ public final class Recorder {
     private final List<Balances> balances = new ArrayList<>();
     private final List<Insert> inserts = new ArrayList<>();
     private final List<PageRead> pages = new ArrayList<>();
-    private final List<String> internalAnswers = new ArrayList<>();
+    private final List<String> internalResponses = new ArrayList<>();
     private final List<Probe> probes = new ArrayList<>();
-    private final List<ExpiryRead> expiryReads = new ArrayList<>();
+    private final List<TtlRead> ttlReads = new ArrayList<>();
     private final SequencedMap<String, Compared> compared = new LinkedHashMap<>();
 
     private final Map<String, Instant> firstDifferences = new HashMap<>();
@@ -79,7 +79,7 @@ public final class Recorder {
     /// A strong read of an item with a TTL.
     ///
     /// @param withExpired whether the read also returns expired items that are not yet deleted
-    public record ExpiryRead(
+    public record TtlRead(
             String item,
             long dueNanos,
             long invokedNanos,
@@ -172,7 +172,7 @@ public final class Recorder {
     /// @param path the access path of the request
     public synchronized void failed(String path, ErrorCode code, String message) {
         if (code == ErrorCode.INTERNAL) {
-            internalAnswers.add("a client (%s) received INTERNAL: %s".formatted(path, message));
+            internalResponses.add("a client (%s) received INTERNAL: %s".formatted(path, message));
         }
     }
 
@@ -183,8 +183,8 @@ public final class Recorder {
     }
 
     /// The responses that report an internal server error.
-    public synchronized List<String> internalAnswers() {
-        return List.copyOf(internalAnswers);
+    public synchronized List<String> internalResponses() {
+        return List.copyOf(internalResponses);
     }
 
     /// Ordered by completion time.
@@ -192,12 +192,12 @@ public final class Recorder {
         return List.copyOf(probes);
     }
 
-    synchronized void expiryRead(ExpiryRead read) {
-        expiryReads.add(read);
+    synchronized void ttlRead(TtlRead read) {
+        ttlReads.add(read);
     }
 
-    public synchronized List<ExpiryRead> expiryReads() {
-        return List.copyOf(expiryReads);
+    public synchronized List<TtlRead> ttlReads() {
+        return List.copyOf(ttlReads);
     }
 
     /// When each checker first recorded a difference, by the clock of the servers' logs.

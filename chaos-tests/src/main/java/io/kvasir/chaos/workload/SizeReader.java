@@ -46,18 +46,19 @@ final class SizeReader {
     boolean read(String table) throws InterruptedException {
         try {
             TableSize found = scan(table);
-            Optional<TableSize> told = told(table);
+            Optional<TableSize> reported = reported(table);
             long end = Recorder.now() + TIMEOUT.toNanos();
-            while (!told.equals(Optional.of(found)) && Recorder.now() - end < 0) {
+            while (!reported.equals(Optional.of(found)) && Recorder.now() - end < 0) {
                 Thread.sleep(PAUSE);
-                told = told(table);
+                reported = reported(table);
             }
             recorder.compared(
                     CHECKER,
                     found.items(),
-                    told.equals(Optional.of(found))
+                    reported.equals(Optional.of(found))
                             ? List.of()
-                            : List.of("%s has %s but reports %s".formatted(table, found, told)));
+                            : List.of(
+                                    "%s has %s but reports %s".formatted(table, found, reported)));
             return true;
         } catch (KvasirException | RequestFailedException e) {
             return false;
@@ -74,7 +75,7 @@ final class SizeReader {
         return size;
     }
 
-    private Optional<TableSize> told(String table) {
+    private Optional<TableSize> reported(String table) {
         Caller caller =
                 Caller.anonymous("verify", Deadline.after(CALL_MILLIS_MAX, TimeUnit.MILLISECONDS));
         return DataPlane.await(tables.describe(new TableName(table), caller)).size();

@@ -1,6 +1,6 @@
 package io.kvasir.chaos.workload;
 
-import io.kvasir.chaos.workload.StreamAccessPath.NotTold;
+import io.kvasir.chaos.workload.StreamAccessPath.StreamUnavailable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.Scan;
@@ -30,20 +30,21 @@ final class StreamClient implements Step {
     private final RandomGenerator random;
     private final Recorder recorder;
     private final List<Follower> followers = new ArrayList<>();
-    private final Map<String, Map<String, List<Heard>>> finalChanges = new LinkedHashMap<>();
+    private final Map<String, Map<String, List<Received>>> finalChanges = new LinkedHashMap<>();
 
     /// A digest of one change that a reader received.
-    record Heard(BigInteger sequence, int content) {
-        static Heard of(StreamedChange change) {
-            return new Heard(change.sequence(), change.hashCode());
+    record Received(BigInteger sequence, int content) {
+        static Received of(StreamedChange change) {
+            return new Received(change.sequence(), change.hashCode());
         }
     }
 
-    private record Follower(StreamReader reader, Map<String, List<Heard>> heard) {
+    private record Follower(StreamReader reader, Map<String, List<Received>> received) {
         static Follower of(String table, StreamAccessPath path, RandomGenerator random) {
-            Map<String, List<Heard>> heard = new LinkedHashMap<>();
+            Map<String, List<Received>> received = new LinkedHashMap<>();
             return new Follower(
-                    new StreamReader(table, path, random, change -> note(heard, change)), heard);
+                    new StreamReader(table, path, random, change -> note(received, change)),
+                    received);
         }
     }
 
@@ -63,8 +64,9 @@ final class StreamClient implements Step {
         recorder.compared(StreamOrder.CHECKER, 0, List.of());
     }
 
-    private static void note(Map<String, List<Heard>> heard, StreamedChange change) {
-        heard.computeIfAbsent(change.name(), absent -> new ArrayList<>()).add(Heard.of(change));
+    private static void note(Map<String, List<Received>> received, StreamedChange change) {
+        received.computeIfAbsent(change.name(), absent -> new ArrayList<>())
+                .add(Received.of(change));
     }
 
     @Override
@@ -74,7 +76,7 @@ final class StreamClient implements Step {
         Recorder.Ending ending = Recorder.Ending.DONE;
         try {
             reader.step();
-        } catch (NotTold e) {
+        } catch (StreamUnavailable e) {
             ending = Recorder.Ending.REJECTED;
             if (e.isWrong()) {
                 complain(reader, e);
@@ -86,11 +88,11 @@ final class StreamClient implements Step {
         }
     }
 
-    private void complain(StreamReader reader, NotTold refused) {
+    private void complain(StreamReader reader, StreamUnavailable rejected) {
         recorder.compared(
                 StreamOrder.CHECKER,
                 1,
-                List.of(reader.name() + " was refused: " + refused.getMessage()));
+                List.of(reader.name() + " was refused: " + rejected.getMessage()));
     }
 
     /// Compares all streams with the recorded writes after writes have stopped.
@@ -107,7 +109,7 @@ final class StreamClient implements Step {
 
     private boolean read(String table, KvasirClient client) throws InterruptedException {
         StreamOrder order = new StreamOrder(table, recorder.operations(), recorder.transactions());
-        Map<String, List<Heard>> heard = new LinkedHashMap<>();
+        Map<String, List<Received>> received = new LinkedHashMap<>();
         StreamReader whole =
                 new StreamReader(
                         table,
@@ -115,7 +117,7 @@ final class StreamClient implements Step {
                         random,
                         change -> {
                             order.take(change);
-                            note(heard, change);
+                            note(received, change);
                         });
         long end = Recorder.now() + TIMEOUT.toNanos();
         while (true) {
@@ -127,15 +129,16 @@ final class StreamClient implements Step {
                     if (follower.reader().table().equals(table)) {
                         follower.reader().catchUp();
                         wrong.addAll(
-                                differences(follower.reader().name(), follower.heard(), heard));
+                                differences(
+                                        follower.reader().name(), follower.received(), received));
                     }
                 }
                 if (wrong.isEmpty() || isLast || !order.wrong().isEmpty()) {
                     recorder.compared(StreamOrder.CHECKER, order.changes(), wrong);
-                    finalChanges.put(table, heard);
+                    finalChanges.put(table, received);
                     return true;
                 }
-            } catch (NotTold e) {
+            } catch (StreamUnavailable e) {
                 if (e.isWrong()) {
                     complain(whole, e);
                 }
@@ -152,7 +155,7 @@ final class StreamClient implements Step {
     }
 
     /// The changes of each item of a table; empty unless [#readAll] has read its stream.
-    Optional<Map<String, List<Heard>>> finalChanges(String table) {
+    Optional<Map<String, List<Received>>> finalChanges(String table) {
         return Optional.ofNullable(finalChanges.get(table));
     }
 
@@ -162,10 +165,12 @@ final class StreamClient implements Step {
 
     /// The differences between what a reader received during faults and the final stream.
     static List<String> differences(
-            String reader, Map<String, List<Heard>> heard, Map<String, List<Heard>> whole) {
+            String reader,
+            Map<String, List<Received>> received,
+            Map<String, List<Received>> whole) {
         List<String> wrong = new ArrayList<>();
         whole.forEach((item, changes) -> {
-            List<Heard> mine = heard.getOrDefault(item, List.of());
+            List<Received> mine = received.getOrDefault(item, List.of());
             if (!mine.equals(changes)) {
                 int at = 0;
                 while (at < mine.size()
@@ -178,13 +183,13 @@ final class StreamClient implements Step {
                                 .formatted(reader, item, next(mine, at), next(changes, at)));
             }
         });
-        heard.keySet().stream()
+        received.keySet().stream()
                 .filter(item -> !whole.containsKey(item))
                 .forEach(item -> wrong.add(reader + " received unexpected changes for " + item));
         return wrong;
     }
 
-    private static String next(List<Heard> changes, int at) {
+    private static String next(List<Received> changes, int at) {
         return at < changes.size()
                 ? "change %d, %s".formatted(at, changes.get(at).sequence())
                 : "%d changes".formatted(changes.size());

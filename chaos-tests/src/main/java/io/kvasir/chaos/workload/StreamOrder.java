@@ -23,7 +23,7 @@ final class StreamOrder {
 
     private final String table;
     private final Map<String, Writes> writes = new LinkedHashMap<>();
-    private final Map<String, Told> told = new LinkedHashMap<>();
+    private final Map<String, ItemHistory> histories = new LinkedHashMap<>();
     private final List<String> wrong = new ArrayList<>();
     private long changes;
 
@@ -47,7 +47,7 @@ final class StreamOrder {
     private record Write(Effect effect, long invoked, long completed) {}
 
     /// The changes of one item seen in the stream so far.
-    private static final class Told {
+    private static final class ItemHistory {
         private BigInteger last = BigInteger.ZERO;
         private Optional<Item> item = Optional.empty();
         private final Set<String> values = new LinkedHashSet<>();
@@ -141,7 +141,7 @@ final class StreamOrder {
     /// Processes the next change.
     void take(StreamedChange change) {
         changes++;
-        Told item = told.computeIfAbsent(change.name(), absent -> new Told());
+        ItemHistory item = histories.computeIfAbsent(change.name(), absent -> new ItemHistory());
         if (change.sequence().compareTo(item.last) <= 0) {
             complain(change, "has a duplicate or out-of-order change");
         }
@@ -165,7 +165,7 @@ final class StreamOrder {
                 : change.after().isEmpty() ? "REMOVE" : "MODIFY";
     }
 
-    private void judge(StreamedChange change, Told item, Writes made) {
+    private void judge(StreamedChange change, ItemHistory item, Writes made) {
         if (change.after().isEmpty()) {
             if (++item.removed > made.deletions) {
                 complain(change, "was deleted by no client");
@@ -205,7 +205,7 @@ final class StreamOrder {
         List<String> all = new ArrayList<>(wrong);
         Map<String, Item> left = new LinkedHashMap<>();
         items.forEach(item -> left.put(StreamedChange.name(item), item));
-        told.forEach((name, item) -> {
+        histories.forEach((name, item) -> {
             Optional<Item> found = Optional.ofNullable(left.remove(name));
             if (!found.equals(item.item)) {
                 all.add(
@@ -215,7 +215,8 @@ final class StreamOrder {
         });
         left.values().forEach(item -> all.add(table + ": the stream has no record of " + item));
         writes.forEach((name, made) -> {
-            Set<String> values = told.containsKey(name) ? told.get(name).values : Set.of();
+            Set<String> values =
+                    histories.containsKey(name) ? histories.get(name).values : Set.of();
             made.byValue.forEach((value, write) -> {
                 if (write.effect == Effect.DONE && !values.contains(value)) {
                     all.add(

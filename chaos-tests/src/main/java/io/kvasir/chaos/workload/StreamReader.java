@@ -1,7 +1,7 @@
 package io.kvasir.chaos.workload;
 
-import io.kvasir.chaos.workload.StreamAccessPath.NotTold;
 import io.kvasir.chaos.workload.StreamAccessPath.Page;
+import io.kvasir.chaos.workload.StreamAccessPath.StreamUnavailable;
 import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ final class StreamReader {
     private final String table;
     private final StreamAccessPath path;
     private final RandomGenerator random;
-    private final Consumer<StreamedChange> told;
+    private final Consumer<StreamedChange> listener;
     private final Map<String, Reading> shards = new LinkedHashMap<>();
     private int steps;
 
@@ -42,11 +42,11 @@ final class StreamReader {
             String table,
             StreamAccessPath path,
             RandomGenerator random,
-            Consumer<StreamedChange> told) {
+            Consumer<StreamedChange> listener) {
         this.table = table;
         this.path = path;
         this.random = random;
-        this.told = told;
+        this.listener = listener;
     }
 
     String table() {
@@ -58,7 +58,7 @@ final class StreamReader {
     }
 
     /// Reads one page of one shard.
-    void step() throws NotTold {
+    void step() throws StreamUnavailable {
         if (steps++ % STEPS_PER_LOOK == 0 || shards.isEmpty()) {
             look();
         }
@@ -72,7 +72,7 @@ final class StreamReader {
     }
 
     /// Reads all currently available changes.
-    void catchUp() throws NotTold {
+    void catchUp() throws StreamUnavailable {
         look();
         boolean hasMore = true;
         while (hasMore) {
@@ -83,7 +83,7 @@ final class StreamReader {
         }
     }
 
-    private void look() throws NotTold {
+    private void look() throws StreamUnavailable {
         for (StreamAccessPath.Part shard : path.shards(table)) {
             shards.computeIfAbsent(shard.id(), absent -> new Reading(shard.parent()));
         }
@@ -103,7 +103,7 @@ final class StreamReader {
     }
 
     /// @return whether there may be more: changes were returned, or the shard ended
-    private boolean read(String name) throws NotTold {
+    private boolean read(String name) throws StreamUnavailable {
         Reading shard = Objects.requireNonNull(shards.get(name));
         String from = shard.iterator;
         if (from == null) {
@@ -113,7 +113,7 @@ final class StreamReader {
         shard.iterator = null;
         Page page = path.read(table, name, from);
         for (StreamedChange change : page.changes()) {
-            told.accept(change);
+            listener.accept(change);
             shard.last = Optional.of(change.sequence());
         }
         shard.iterator = page.next().orElse(null);

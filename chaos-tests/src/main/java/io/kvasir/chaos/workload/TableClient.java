@@ -2,7 +2,7 @@ package io.kvasir.chaos.workload;
 
 import static io.kvasir.chaos.workload.DynamoDbCaller.json;
 
-import io.kvasir.chaos.workload.DynamoDbCaller.Answer;
+import io.kvasir.chaos.workload.DynamoDbCaller.Response;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class TableClient implements Step {
     private final DynamoDbCaller caller;
     private final Recorder recorder;
     private int names;
-    private int lives;
+    private int incarnations;
 
     TableClient(String prefix, DynamoDbCaller caller, Recorder recorder) {
         this.prefix = prefix;
@@ -36,10 +36,10 @@ final class TableClient implements Step {
     /// pending request could still affect the next table.
     @Override
     public void run() throws InterruptedException {
-        String life = "life-" + ++lives;
+        String incarnation = "life-" + ++incarnations;
         boolean ended =
                 done("CreateTable", creating())
-                        && isWritten(life)
+                        && isWritten(incarnation)
                         && done("UpdateTable", protecting(true))
                         && isProtected()
                         && done("UpdateTable", protecting(false))
@@ -47,19 +47,22 @@ final class TableClient implements Step {
         names += ended ? 0 : 1;
     }
 
-    private boolean isWritten(String life) throws InterruptedException {
+    private boolean isWritten(String incarnation) throws InterruptedException {
         Set<String> acknowledged = new LinkedHashSet<>();
         for (int i = 0; i < ITEMS; i++) {
             // The first key is reused in every cycle.
-            ItemPlace place = new ItemPlace(name(), i == 0 ? "always" : life + "-" + i);
-            if (call("PutItem", ",\"Item\":" + json(place.holding(life))) instanceof Answer.Done) {
+            ItemPlace place = new ItemPlace(name(), i == 0 ? "always" : incarnation + "-" + i);
+            if (call("PutItem", ",\"Item\":" + json(place.holding(incarnation)))
+                    instanceof Response.Done) {
                 acknowledged.add(place.key());
             }
         }
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            if (call("Scan", ",\"ConsistentRead\":true") instanceof Answer.Done done) {
+            if (call("Scan", ",\"ConsistentRead\":true") instanceof Response.Done done) {
                 recorder.compared(
-                        CHECKER, 1, differences(name(), life, acknowledged, done.items("Items")));
+                        CHECKER,
+                        1,
+                        differences(name(), incarnation, acknowledged, done.items("Items")));
                 return true;
             }
             Thread.sleep(PAUSE_MILLIS);
@@ -69,25 +72,25 @@ final class TableClient implements Step {
 
     /// The differences between a strong scan of the table and its expected contents.
     static List<String> differences(
-            String table, String life, Set<String> acknowledged, List<Item> read) {
+            String table, String incarnation, Set<String> acknowledged, List<Item> read) {
         List<String> wrong = new ArrayList<>();
         Set<AttributeValue> found = new LinkedHashSet<>();
         for (Item item : read) {
             found.add(item.get(ItemPlace.KEY));
-            if (!AttributeValue.of(life).equals(item.get(ItemPlace.VALUE))) {
-                wrong.add("%s is in %s of table %s".formatted(item, life, table));
+            if (!AttributeValue.of(incarnation).equals(item.get(ItemPlace.VALUE))) {
+                wrong.add("%s is in %s of table %s".formatted(item, incarnation, table));
             }
         }
         for (String key : acknowledged) {
             if (!found.contains(AttributeValue.of(key))) {
-                wrong.add("%s is missing in %s of table %s".formatted(key, life, table));
+                wrong.add("%s is missing in %s of table %s".formatted(key, incarnation, table));
             }
         }
         return wrong;
     }
 
     private boolean isProtected() {
-        boolean deleted = call("DeleteTable", "") instanceof Answer.Done;
+        boolean deleted = call("DeleteTable", "") instanceof Response.Done;
         recorder.compared(
                 CHECKER,
                 1,
@@ -117,32 +120,33 @@ final class TableClient implements Step {
     private boolean done(String operation, String more) throws InterruptedException {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
             switch (call(operation, more)) {
-                case Answer.Done _ -> {
+                case Response.Done _ -> {
                     return true;
                 }
-                case Answer.Failed(_, _, boolean unknown) when unknown -> {
+                case Response.Failed(_, _, boolean unknown) when unknown -> {
                     return false;
                 }
-                case Answer.Failed _ -> Thread.sleep(PAUSE_MILLIS);
+                case Response.Failed _ -> Thread.sleep(PAUSE_MILLIS);
             }
         }
         return false;
     }
 
     /// @param more additional request fields, each preceded by a comma
-    private Answer call(String operation, String more) {
+    private Response call(String operation, String more) {
         long invoked = Recorder.now();
-        Answer answer = caller.call(operation, "{\"TableName\":\"" + name() + "\"" + more + "}");
+        Response response =
+                caller.call(operation, "{\"TableName\":\"" + name() + "\"" + more + "}");
         recorder.event(
                 "dynamodb",
                 operation + " of a short-lived table",
                 "",
                 invoked,
-                switch (answer) {
-                    case Answer.Done _ -> Recorder.Ending.DONE;
-                    case Answer.Failed failed ->
+                switch (response) {
+                    case Response.Done _ -> Recorder.Ending.DONE;
+                    case Response.Failed failed ->
                             failed.unknown() ? Recorder.Ending.UNKNOWN : Recorder.Ending.REJECTED;
                 });
-        return answer;
+        return response;
     }
 }

@@ -58,7 +58,7 @@ public final class Workload implements AutoCloseable {
     private final ThrottleClient throttled;
     private final CollectionClient collections;
     private final DataSetClient dataSet;
-    private final ExpiryClient expiring;
+    private final TtlClient expiring;
     private final IndexClient indexed;
     private final SizeReader sizes;
     private final CacheClients cached;
@@ -110,8 +110,7 @@ public final class Workload implements AutoCloseable {
                         random("data"),
                         recorder);
         this.expiring =
-                new ExpiryClient(
-                        expiringTable(), connect(FINAL_TIMEOUT), random("expiry"), recorder);
+                new TtlClient(expiringTable(), connect(FINAL_TIMEOUT), random("expiry"), recorder);
         this.indexed =
                 new IndexClient(indexedTable(), connect(TIMEOUT), random("indexes"), recorder);
         this.sizes = new SizeReader(core.tables(), client, recorder);

@@ -25,7 +25,7 @@ class FakeClockIT {
     private static final int WAITS_MAX = 100;
     private static final long TIMEOUT_SECONDS = 20;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Process waiter;
 
     @BeforeEach
@@ -81,14 +81,14 @@ class FakeClockIT {
                         throw new UncheckedIOException(e);
                     }
                 });
-        String[] answer = line.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).split(" ", -1);
-        assertThat(Long.parseLong(answer[0])).isGreaterThanOrEqualTo(WAIT_MILLIS);
-        return Long.parseLong(answer[1]);
+        String[] response = line.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).split(" ", -1);
+        assertThat(Long.parseLong(response[0])).isGreaterThanOrEqualTo(WAIT_MILLIS);
+        return Long.parseLong(response[1]);
     }
 
     @Test
     void timedWaitsKeepTheirDurationWhenWallClockJumps() throws Exception {
-        Path offset = Files.writeString(folder.resolve("clock"), "+0\n");
+        Path offset = Files.writeString(directory.resolve("clock"), "+0\n");
         start(FakeClock.wall(offset));
         long jumped = millisAfterWait() + TimeUnit.SECONDS.toMillis(JUMP_SECONDS);
         Files.writeString(offset, "+" + JUMP_SECONDS + "\n");

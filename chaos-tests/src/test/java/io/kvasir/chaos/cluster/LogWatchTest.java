@@ -2,7 +2,7 @@ package io.kvasir.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.chaos.cluster.LogWatch.Complaint;
+import io.kvasir.chaos.cluster.LogWatch.LoggedError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogWatchTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
     void keepsOnlyErrorsWithTheirExceptions() throws IOException {
-        Path file = folder.resolve("log");
+        Path file = directory.resolve("log");
         LogWatch.Log log = new LogWatch.Log("node-1", file);
         log.read();
         add(file, "time=1 level=WARN logger=A msg=\"x level=WORSE\"\njava.lang.Mild\n");
@@ -23,7 +23,7 @@ class LogWatchTest {
         log.read();
         add(file, "Exception: no\n\tat here\ntime=3 level=INFO logger=C msg=\"well\"\n\tat none\n");
         assertThat(log.read())
-                .extracting(Complaint::text)
+                .extracting(LoggedError::text)
                 .containsExactly(
                         "time=2 level=ERROR logger=B msg=\"broken\"\njava.io.IOException: no\n\tat"
                                 + " here");
@@ -31,7 +31,7 @@ class LogWatchTest {
 
     @Test
     void treatsThreadAndJvmCrashesAsErrors() throws IOException {
-        Path file = folder.resolve("log");
+        Path file = directory.resolve("log");
         LogWatch.Log log = new LogWatch.Log("node-1", file);
         add(file, "Exception in thread \"main\" java.lang.Error\n");
         add(file, "Terminating due to java.lang.OutOfMemoryError: Java heap space\n");
@@ -40,7 +40,7 @@ class LogWatchTest {
 
     @Test
     void detectsErrorsInJsonLogs() throws IOException {
-        Path file = folder.resolve("log");
+        Path file = directory.resolve("log");
         LogWatch.Log log = new LogWatch.Log("node-1", file);
         add(file, "{\"timestamp\":1,\"level\":\"ERROR\",\"formattedMessage\":\"broken\"}\n");
         add(file, "{\"timestamp\":2,\"level\":\"WARN\",\"formattedMessage\":\"well\"}\n");

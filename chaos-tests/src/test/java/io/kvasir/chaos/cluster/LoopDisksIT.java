@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LoopDisksIT {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private ServerProcess node;
 
     @BeforeEach
@@ -30,7 +30,7 @@ class LoopDisksIT {
         assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
         node =
                 LocalCluster.create(
-                                folder,
+                                directory,
                                 LocalLayout.of(1, 1, 1),
                                 new LoopbackPorts(new SecureRandom()))
                         .server("node-1");
@@ -38,7 +38,7 @@ class LoopDisksIT {
 
     @Test
     void repairsDiskWhileAnotherProcessCopiesHostMounts() throws Exception {
-        try (MountNamespace space = MountNamespace.open(folder);
+        try (MountNamespace space = MountNamespace.open(directory);
                 LoopDisks disks = LoopDisks.mounted(List.of(node), space)) {
             Path file = space.reached(node.data()).resolve("synced");
             Files.writeString(file, "text");
@@ -60,7 +60,7 @@ class LoopDisksIT {
     @Test
     void killedRunLeavesNoProcessMountOrImage() throws Exception {
         Path image = node.data().resolveSibling(LoopDisks.IMAGE);
-        MountNamespace space = MountNamespace.open(folder);
+        MountNamespace space = MountNamespace.open(directory);
         LoopDisks disks = LoopDisks.mounted(List.of(node), space);
         List<String> command = new ArrayList<>(space.entering());
         command.addAll(List.of("sh", "-c", "exec sleep 600 >" + node.data().resolve("open")));
@@ -73,6 +73,6 @@ class LoopDisksIT {
         assertThat(image).doesNotExist();
         await().untilAsserted(() ->
                 assertThat(Shell.run("losetup", "-a"))
-                        .doesNotContain(folder.getFileName().toString()));
+                        .doesNotContain(directory.getFileName().toString()));
     }
 }

@@ -58,12 +58,12 @@ class PacketFiltersIT {
         }
         // Whatever was made, and the link first: with its namespace it would go only some time
         // later.
-        Shell.refusal("ip", "link", "del", space);
-        Shell.refusal("ip", "netns", "del", space);
+        Shell.unavailableReason("ip", "link", "del", space);
+        Shell.unavailableReason("ip", "netns", "del", space);
     }
 
     /// @return how long it took until the connection was refused
-    private long refusedMillis() throws IOException {
+    private long rejectedMillis() throws IOException {
         long start = System.nanoTime();
         try (Socket socket = new Socket()) {
             assertThatThrownBy(() ->
@@ -77,12 +77,12 @@ class PacketFiltersIT {
 
     @Test
     void delaysPacketsUntilHealed() throws IOException {
-        refusedMillis();
+        rejectedMillis();
         filters.delay(SERVER, 300, 320);
-        assertThat(refusedMillis()).isGreaterThanOrEqualTo(300);
+        assertThat(rejectedMillis()).isGreaterThanOrEqualTo(300);
         filters.healAll();
         // One of them may be late for other reasons.
-        await().until(() -> refusedMillis() < 300);
+        await().until(() -> rejectedMillis() < 300);
     }
 
     @Test
@@ -94,14 +94,14 @@ class PacketFiltersIT {
                     .isInstanceOf(SocketTimeoutException.class);
         }
         filters.healAll();
-        refusedMillis();
+        rejectedMillis();
     }
 
     @Test
     void appliesAndRemovesBandwidthLimit() throws IOException {
         filters.slow(SERVER, 20, 16_000, 400);
         assertThat(Shell.run("tc", "-n", space, "qdisc", "show", "dev", "eth0")).contains("tbf");
-        refusedMillis();
+        rejectedMillis();
         filters.healAll();
         assertThat(Shell.run("tc", "-n", space, "qdisc", "show", "dev", "eth0"))
                 .doesNotContain("tbf");

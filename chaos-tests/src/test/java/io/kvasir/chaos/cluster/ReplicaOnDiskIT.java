@@ -48,7 +48,7 @@ class ReplicaOnDiskIT {
     /// Too much for the journal that logs share: the log's own file is synced.
     private static final String LARGE = "large".repeat(20_000);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<String> fatal = new CopyOnWriteArrayList<>();
     private MountNamespace space;
@@ -97,11 +97,11 @@ class ReplicaOnDiskIT {
         LoopDisks.missing().ifPresent(reason -> assumeTrue(false, reason));
         node =
                 LocalCluster.create(
-                                folder,
+                                directory,
                                 LocalLayout.of(1, 1, 1),
                                 new LoopbackPorts(new SecureRandom()))
                         .server("node-1");
-        space = MountNamespace.open(folder);
+        space = MountNamespace.open(directory);
         disks = LoopDisks.mounted(List.of(node), space);
     }
 

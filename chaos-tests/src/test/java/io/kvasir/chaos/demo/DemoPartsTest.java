@@ -14,23 +14,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DemoPartsTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void syntheticIndexIsDeterministic() throws IOException {
-        SyntheticIndex.write(folder.resolve("a"), 200, 7);
-        SyntheticIndex.write(folder.resolve("b"), 200, 7);
-        SyntheticIndex.write(folder.resolve("c"), 200, 8);
+        SyntheticIndex.write(directory.resolve("a"), 200, 7);
+        SyntheticIndex.write(directory.resolve("b"), 200, 7);
+        SyntheticIndex.write(directory.resolve("c"), 200, 8);
 
-        assertThat(folder.resolve("a")).hasSameTextualContentAs(folder.resolve("b"));
-        assertThat(Files.readString(folder.resolve("c")))
-                .isNotEqualTo(Files.readString(folder.resolve("a")));
-        assertThat(ExpectedTable.read(folder.resolve("a")).count()).isEqualTo(200);
+        assertThat(directory.resolve("a")).hasSameTextualContentAs(directory.resolve("b"));
+        assertThat(Files.readString(directory.resolve("c")))
+                .isNotEqualTo(Files.readString(directory.resolve("a")));
+        assertThat(ExpectedTable.read(directory.resolve("a")).count()).isEqualTo(200);
     }
 
     @Test
     void rejectsInputWithADuplicateKey() throws IOException {
-        Path file = folder.resolve("twice");
+        Path file = directory.resolve("twice");
         String record = "{\"Section\":\"libs\",\"Package\":\"a\"}\n";
         Files.writeString(file, record + record);
 

@@ -31,12 +31,12 @@ class SplitUnderLoadIT {
     private static final int SPLITS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private RunningCluster cluster;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = RunningCluster.startNew(folder);
+        cluster = RunningCluster.startNew(directory);
     }
 
     @AfterEach

@@ -2,7 +2,7 @@ package io.kvasir.chaos.judge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.chaos.cluster.LogWatch.Complaint;
+import io.kvasir.chaos.cluster.LogWatch.LoggedError;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.testkit.checker.Verdict;
@@ -53,7 +53,7 @@ class ServerErrorsTest {
                         110 * S,
                         "",
                         Optional.empty());
-        Complaint complaint = new Complaint("node-2", 105 * S, memory);
+        LoggedError complaint = new LoggedError("node-2", 105 * S, memory);
         assertThat(ServerErrors.check(1, List.of(), List.of(complaint), List.of(outage)).holds())
                 .isTrue();
         assertThat(ServerErrors.check(1, List.of(), List.of(complaint), List.of(FAULT)).holds())
@@ -67,7 +67,7 @@ class ServerErrorsTest {
         FaultRecord flip =
                 new FaultRecord(
                         FaultKind.FLIPPED_TABLE, "node-2", 100 * S, 110 * S, "", Optional.empty());
-        Complaint complaint = new Complaint("node-2", 105 * S, lost);
+        LoggedError complaint = new LoggedError("node-2", 105 * S, lost);
         assertThat(ServerErrors.check(1, List.of(), List.of(complaint), List.of(flip)).holds())
                 .isTrue();
         assertThat(logged("node-2", 105, lost).holds()).isFalse();
@@ -75,6 +75,6 @@ class ServerErrorsTest {
 
     private static Verdict logged(String server, long second, String text) {
         return ServerErrors.check(
-                1, List.of(), List.of(new Complaint(server, second * S, text)), List.of(FAULT));
+                1, List.of(), List.of(new LoggedError(server, second * S, text)), List.of(FAULT));
     }
 }

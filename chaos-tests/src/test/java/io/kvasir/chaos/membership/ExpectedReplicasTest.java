@@ -5,7 +5,7 @@ import static io.kvasir.proto.v1.TableReplica.State.CREATING;
 import static io.kvasir.proto.v1.TableReplica.State.DELETING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.chaos.membership.ExpectedReplicas.Fate;
+import io.kvasir.chaos.membership.ExpectedReplicas.ExpectedState;
 import io.kvasir.proto.v1.TableReplica.State;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ class ExpectedReplicasTest {
 
     @Test
     void additionIsCompleteOnceAllListAllAsActive() {
-        ExpectedReplicas replicas = expecting(Fate.STAYS, Fate.STAYS);
+        ExpectedReplicas replicas = expecting(ExpectedState.STAYS, ExpectedState.STAYS);
         assertThat(replicas.remaining(Map.of("eu", BOTH, "us", BOTH)))
                 .contains(List.of("eu", "us"));
         assertThat(replicas.remaining(Map.of("eu", JOINING, "us", BOTH))).isEmpty();
@@ -29,7 +29,7 @@ class ExpectedReplicasTest {
 
     @Test
     void removalIsCompleteOnceTheTableIsGoneAndUnlisted() {
-        ExpectedReplicas replicas = expecting(Fate.STAYS, Fate.REMOVED);
+        ExpectedReplicas replicas = expecting(ExpectedState.STAYS, ExpectedState.REMOVED);
         assertThat(replicas.remaining(Map.of("eu", ONLY_EU))).contains(List.of("eu"));
         assertThat(replicas.remaining(Map.of("eu", ONLY_EU, "us", ONLY_US))).isEmpty();
         assertThat(replicas.remaining(Map.of("eu", Map.of("eu", ACTIVE, "us", DELETING))))
@@ -39,22 +39,24 @@ class ExpectedReplicasTest {
     @Test
     void regionsThatAllLeaveMayKeepTheirTablesUnlessDeleted() {
         Map<String, Map<String, State>> ordinary = Map.of("eu", ONLY_EU, "us", ONLY_US);
-        assertThat(expecting(Fate.REMOVED, Fate.REMOVED).remaining(ordinary))
+        assertThat(expecting(ExpectedState.REMOVED, ExpectedState.REMOVED).remaining(ordinary))
                 .contains(List.of("eu", "us"));
-        assertThat(expecting(Fate.REMOVED, Fate.DELETED).remaining(ordinary)).isEmpty();
-        assertThat(expecting(Fate.REMOVED, Fate.DELETED).remaining(Map.of())).contains(List.of());
+        assertThat(expecting(ExpectedState.REMOVED, ExpectedState.DELETED).remaining(ordinary))
+                .isEmpty();
+        assertThat(expecting(ExpectedState.REMOVED, ExpectedState.DELETED).remaining(Map.of()))
+                .contains(List.of());
     }
 
     @Test
     void forcedRemovalMayLeaveATableThatNobodyLists() {
-        ExpectedReplicas replicas = expecting(Fate.STAYS, Fate.FORCED_OUT);
+        ExpectedReplicas replicas = expecting(ExpectedState.STAYS, ExpectedState.FORCED_OUT);
         assertThat(replicas.remaining(Map.of("eu", ONLY_EU, "us", BOTH))).contains(List.of("eu"));
         assertThat(replicas.remaining(Map.of("eu", BOTH, "us", BOTH))).isEmpty();
     }
 
     @Test
     void orphanMustBecomeActiveOnlyIfItIsListed() {
-        ExpectedReplicas replicas = expecting(Fate.STAYS, Fate.ORPHANED);
+        ExpectedReplicas replicas = expecting(ExpectedState.STAYS, ExpectedState.ORPHANED);
         assertThat(replicas.remaining(Map.of("eu", ONLY_EU))).contains(List.of("eu"));
         assertThat(replicas.remaining(Map.of("eu", ONLY_EU, "us", JOINING)))
                 .contains(List.of("eu"));
@@ -63,7 +65,7 @@ class ExpectedReplicasTest {
                 .contains(List.of("eu", "us"));
     }
 
-    private static ExpectedReplicas expecting(Fate eu, Fate us) {
+    private static ExpectedReplicas expecting(ExpectedState eu, ExpectedState us) {
         ExpectedReplicas replicas = new ExpectedReplicas();
         replicas.expect("eu", eu);
         replicas.expect("us", us);

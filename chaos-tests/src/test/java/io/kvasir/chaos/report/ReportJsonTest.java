@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
-import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
@@ -51,7 +51,7 @@ class ReportJsonTest {
                         List.of("streams"),
                         0,
                         9_000_000,
-                        new Judgement(verdicts),
+                        new Verdicts(verdicts),
                         List.of(
                                 new Recorder.Event(
                                         "grpc", "put", "t", 8_000_000, 1, Recorder.Ending.DONE)),

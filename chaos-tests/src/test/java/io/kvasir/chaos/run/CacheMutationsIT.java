@@ -12,13 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that the staleness checker catches a cache with broken invalidation.
 class CacheMutationsIT {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void detectsIgnoredChangesAndLateTokens() throws Exception {
         List<Mutations.Line> lines =
-                new Mutations(folder, new Seed(7), _ -> {})
+                new Mutations(directory, new Seed(7), _ -> {})
                         .run(List.of(Mutation.CACHE_INVALIDATION, Mutation.CACHE_TOKEN));
 
         assertThat(lines)

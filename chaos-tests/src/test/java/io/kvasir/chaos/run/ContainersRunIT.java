@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A short run against containers. Requires a local Docker engine.
 @Tag("soak")
 class ContainersRunIT {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -24,7 +24,8 @@ class ContainersRunIT {
         Optional<String> missing = Containers.missing();
         assumeTrue(missing.isEmpty(), () -> "not run: " + missing.orElse(""));
         ShortRun run =
-                ShortRun.passed(folder, 0.5, "kill-leader,isolated-leader", BackendKind.CONTAINERS);
+                ShortRun.passed(
+                        directory, 0.5, "kill-leader,isolated-leader", BackendKind.CONTAINERS);
         assertThat(Files.readAllLines(run.report().resolve("faults.jsonl")))
                 .isNotEmpty()
                 .noneMatch(line -> line.contains("\"failure\""));

@@ -15,17 +15,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests that some checker reports a violation when a safeguard is disabled.
 @Tag("soak")
 class MutationsIT {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void detectsSimulatedMutations() throws Exception {
         List<Mutation> simulated =
                 Arrays.stream(Mutation.values())
-                        .filter(mutation -> mutation.means() == Mutation.Means.SIMULATION)
+                        .filter(mutation -> mutation.means() == Mutation.Environment.SIMULATION)
                         .toList();
         List<Mutations.Line> lines =
-                new Mutations(folder, new Seed(7).fork("mutations"), _ -> {}).run(simulated);
+                new Mutations(directory, new Seed(7).fork("mutations"), _ -> {}).run(simulated);
         assertThat(lines)
                 .hasSameSizeAs(simulated)
                 .allSatisfy(line ->

@@ -3,7 +3,7 @@ package io.kvasir.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.chaos.fault.FaultKind;
-import io.kvasir.chaos.judge.Judgement;
+import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.testkit.Seed;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,16 +18,16 @@ record ShortRun(Seed seed, Path report) {
     /// With it leaders end first: on a slow machine few faults follow.
     private static final Seed SEED = new Seed(33).fork("test");
 
-    static ShortRun passed(Path folder, double minutes, String faults, BackendKind backend)
+    static ShortRun passed(Path directory, double minutes, String faults, BackendKind backend)
             throws Exception {
-        List<String> told = Collections.synchronizedList(new ArrayList<>());
-        Path report = folder.resolve("report");
+        List<String> reported = Collections.synchronizedList(new ArrayList<>());
+        Path report = directory.resolve("report");
         VerifyOptions options =
                 new VerifyOptions(
                         minutes,
                         SEED,
                         report,
-                        folder.resolve("cluster"),
+                        directory.resolve("cluster"),
                         List.of(),
                         FaultKind.parse(faults),
                         faults,
@@ -41,9 +41,9 @@ record ShortRun(Seed seed, Path report) {
                         /* tlsRollout= */ false,
                         /* allFeatures= */ false,
                         Topology.ONE_REGION);
-        Judgement judgement = new VerifyRun(options, told::add).run();
+        Verdicts judgement = new VerifyRun(options, reported::add).run();
         assertThat(judgement.passes())
-                .as("seed %s, %s; %s", SEED, judgement.verdicts(), told)
+                .as("seed %s, %s; %s", SEED, judgement.verdicts(), reported)
                 .isTrue();
         return new ShortRun(SEED, report);
     }

@@ -16,12 +16,12 @@ class VerifyRunIT {
     private static final String FAULTS =
             "kill-leader,kill-follower,pause-leader,kill-control-leader,kill-router,restart";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
     @Timeout(value = 12, unit = TimeUnit.MINUTES)
     void allPropertiesHoldUnderProcessFaults() throws Exception {
-        ShortRun run = ShortRun.passed(folder, 1, FAULTS, BackendKind.PROCESSES);
+        ShortRun run = ShortRun.passed(directory, 1, FAULTS, BackendKind.PROCESSES);
         Path report = run.report();
         assertThat(Files.readAllLines(report.resolve("faults.jsonl"))).isNotEmpty();
         assertThat(Files.readAllLines(report.resolve("history.jsonl"))).hasSizeGreaterThan(500);

@@ -37,7 +37,7 @@ class GlobalIndexSimulationTest {
 
     @Test
     void unresponsiveIndexPartitionDoesNotBlockOthers() {
-        GlobalIndexRun.Silence silence = new GlobalIndexRun(new Seed(1)).runSilence();
+        GlobalIndexRun.OutageVerdicts silence = new GlobalIndexRun(new Seed(1)).runSilence();
         assertThat(silence.others()).isInstanceOf(Verdict.Holds.class);
         assertThat(silence.silent()).isInstanceOf(Verdict.Violated.class);
         assertThat(silence.afterwards()).isInstanceOf(Verdict.Holds.class);

@@ -22,7 +22,7 @@ class StreamSimulationTest {
 
     @Test
     void eachReplicaKeepsOnlyLastExpiredChange() {
-        StreamRun.Kept kept = new StreamRun(new Seed(1)).runUntilTrimmed();
+        StreamRun.Retained kept = new StreamRun(new Seed(1)).runUntilTrimmed();
         assertThat(kept.before()).hasSize(3).allMatch(count -> count > 10);
         assertThat(kept.after()).containsExactly(1, 1, 1);
     }
@@ -37,7 +37,7 @@ class StreamSimulationTest {
 
     @Test
     void clockThatIsAheadExpiresNoChange() {
-        StreamRun.Kept kept = new StreamRun(new Seed(1)).runWithClocksAhead();
+        StreamRun.Retained kept = new StreamRun(new Seed(1)).runWithClocksAhead();
         assertThat(kept.before()).allMatch(count -> count > 10);
         assertThat(kept.after()).isEqualTo(kept.before());
     }

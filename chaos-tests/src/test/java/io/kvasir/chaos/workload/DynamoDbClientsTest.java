@@ -37,11 +37,11 @@ class DynamoDbClientsTest {
                 "/",
                 exchange -> {
                     exchange.getRequestBody().readAllBytes();
-                    byte[] answer =
+                    byte[] response =
                             "{\"Attributes\":{\"n\":{\"N\":\"1\"}}}"
                                     .getBytes(StandardCharsets.UTF_8);
-                    exchange.sendResponseHeaders(200, answer.length);
-                    exchange.getResponseBody().write(answer);
+                    exchange.sendResponseHeaders(200, response.length);
+                    exchange.getResponseBody().write(response);
                     exchange.close();
                 });
         endpoint.start();

@@ -33,13 +33,13 @@ class StreamClientIT {
     private static final String TABLE = "streamed";
     private static final int STEPS = 80;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final Recorder recorder = new Recorder();
     private final RandomGenerator random = new Seed(11).random("test");
 
     @Test
     void readersReceiveAllWritesAcrossSplitAndMerge() throws Exception {
-        try (RunningCluster cluster = RunningCluster.startNew(folder);
+        try (RunningCluster cluster = RunningCluster.startNew(directory);
                 KvasirClient client = KvasirClient.connect(cluster.endpoint());
                 RoutingCore core =
                         RoutingCore.start(

@@ -35,7 +35,7 @@ class StreamOrderTest {
         did(new Action.Put(value), DONE);
     }
 
-    private void told(@Nullable String before, @Nullable String after) {
+    private void reported(@Nullable String before, @Nullable String after) {
         String kind = before == null ? "INSERT" : after == null ? "REMOVE" : "MODIFY";
         changes.add(
                 new StreamedChange(
@@ -62,10 +62,10 @@ class StreamOrderTest {
         did(new Action.Put("refused"), new Result.Rejected("busy"));
         did(new Action.Delete(), DONE);
         put("2");
-        told(null, "1");
-        told("1", "maybe");
-        told("maybe", null);
-        told(null, "2");
+        reported(null, "1");
+        reported("1", "maybe");
+        reported("maybe", null);
+        reported(null, "2");
         assertThat(wrong()).isEmpty();
     }
 
@@ -74,16 +74,16 @@ class StreamOrderTest {
         put("1");
         put("2");
         put("3");
-        told("1", "2");
-        told("2", "3");
+        reported("1", "2");
+        reported("2", "3");
         assertThat(wrong()).anyMatch(each -> each.contains("before this change"));
         changes.clear();
-        told(null, "1");
-        told("2", "3");
+        reported(null, "1");
+        reported("2", "3");
         assertThat(wrong()).anyMatch(each -> each.contains("before this change"));
         changes.clear();
-        told(null, "1");
-        told("1", "2");
+        reported(null, "1");
+        reported("1", "2");
         item = PLACE.holding("3");
         assertThat(wrong())
                 .anyMatch(each -> each.contains("its last change set it to"))
@@ -102,7 +102,7 @@ class StreamOrderTest {
     @Test
     void detectsDuplicateChange() {
         put("1");
-        told(null, "1");
+        reported(null, "1");
         changes.add(changes.getFirst());
         assertThat(wrong())
                 .anyMatch(each -> each.contains("has a duplicate or out-of-order change"))
@@ -112,9 +112,9 @@ class StreamOrderTest {
     @Test
     void detectsUncommittedChange() {
         did(new Action.Put("refused"), new Result.Rejected("busy"));
-        told(null, "refused");
-        told("refused", "nobody's");
-        told("nobody's", null);
+        reported(null, "refused");
+        reported("refused", "nobody's");
+        reported("nobody's", null);
         assertThat(wrong())
                 .anyMatch(each -> each.contains("changed to the value of a rejected write"))
                 .anyMatch(each -> each.contains("changed to a value that no client wrote"))
@@ -125,8 +125,8 @@ class StreamOrderTest {
     void detectsRealTimeOrderViolation() {
         put("1");
         put("2");
-        told(null, "2");
-        told("2", "1");
+        reported(null, "2");
+        reported("2", "1");
         assertThat(wrong())
                 .singleElement()
                 .asString()
@@ -136,13 +136,13 @@ class StreamOrderTest {
     @Test
     void allowsAdditionWithUnknownOutcomeOnce() {
         did(new Action.Add(1), UNKNOWN);
-        toldCount(0, 1);
+        reportedCount(0, 1);
         assertThat(wrong()).isEmpty();
-        toldCount(1, 2);
+        reportedCount(1, 2);
         assertThat(wrong()).singleElement().asString().contains("no client wrote");
     }
 
-    private void toldCount(long before, long after) {
+    private void reportedCount(long before, long after) {
         Item key = PLACE.keyItem();
         item = key.with(ItemPlace.COUNT, AttributeValue.of(after));
         changes.add(
@@ -171,9 +171,9 @@ class StreamOrderTest {
 
     @Test
     void detectsDivergentReader() {
-        var one = new StreamClient.Heard(BigInteger.ONE, 1);
-        var two = new StreamClient.Heard(BigInteger.TWO, 2);
-        Map<String, List<StreamClient.Heard>> whole = Map.of("a", List.of(one, two));
+        var one = new StreamClient.Received(BigInteger.ONE, 1);
+        var two = new StreamClient.Received(BigInteger.TWO, 2);
+        Map<String, List<StreamClient.Received>> whole = Map.of("a", List.of(one, two));
         assertThat(StreamClient.differences("r", whole, whole)).isEmpty();
         assertThat(StreamClient.differences("r", Map.of("a", List.of(two)), whole))
                 .containsExactly("r received for a change 0, 2 instead of change 0, 1");

@@ -27,7 +27,7 @@ public abstract class NodeAdminCommand implements Callable<Integer> {
         this.screen = screen;
     }
 
-    abstract Operation order(ClusterAdmin admin, String id);
+    abstract Operation command(ClusterAdmin admin, String id);
 
     @Override
     public Integer call() throws InterruptedException {
@@ -37,7 +37,7 @@ public abstract class NodeAdminCommand implements Callable<Integer> {
     }
 
     int run(ClusterAdmin admin, String id, Screen to) throws InterruptedException {
-        OperationPrinter.print(to, output, order(admin, id));
+        OperationPrinter.print(to, output, command(admin, id));
         return 0;
     }
 
@@ -67,7 +67,7 @@ public abstract class NodeAdminCommand implements Callable<Integer> {
         }
 
         @Override
-        Operation order(ClusterAdmin admin, String id) {
+        Operation command(ClusterAdmin admin, String id) {
             return admin.drain(id);
         }
     }
@@ -83,7 +83,7 @@ public abstract class NodeAdminCommand implements Callable<Integer> {
         }
 
         @Override
-        Operation order(ClusterAdmin admin, String id) {
+        Operation command(ClusterAdmin admin, String id) {
             return admin.undrain(id);
         }
     }
@@ -99,7 +99,7 @@ public abstract class NodeAdminCommand implements Callable<Integer> {
         }
 
         @Override
-        Operation order(ClusterAdmin admin, String id) {
+        Operation command(ClusterAdmin admin, String id) {
             return admin.remove(id);
         }
     }

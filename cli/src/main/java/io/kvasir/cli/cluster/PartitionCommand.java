@@ -51,7 +51,7 @@ public final class PartitionCommand {
                                             + " size).")
                     @Nullable String at) {
         Optional<Bytes> cut = Optional.ofNullable(at).map(PartitionCommand::key);
-        return order(connection, output, admin -> admin.split(id(partition), cut));
+        return command(connection, output, admin -> admin.split(id(partition), cut));
     }
 
     @Command(
@@ -73,7 +73,7 @@ public final class PartitionCommand {
                                             + " rejected if it is another partition (default:"
                                             + " any).")
                     @Nullable String neighbour) {
-        return order(
+        return command(
                 connection,
                 output,
                 admin ->
@@ -92,7 +92,7 @@ public final class PartitionCommand {
             @Parameters(paramLabel = "ID") String partition,
             @Option(names = "--from", required = true, paramLabel = "NODE") String from,
             @Option(names = "--to", required = true, paramLabel = "NODE") String to) {
-        return order(connection, output, admin -> admin.move(id(partition), from, to));
+        return command(connection, output, admin -> admin.move(id(partition), from, to));
     }
 
     @Command(
@@ -104,10 +104,10 @@ public final class PartitionCommand {
             @Mixin Output output,
             @Parameters(paramLabel = "ID") String partition,
             @Option(names = "--to", required = true, paramLabel = "NODE") String to) {
-        return order(connection, output, admin -> admin.transferLeader(id(partition), to));
+        return command(connection, output, admin -> admin.transferLeader(id(partition), to));
     }
 
-    private int order(
+    private int command(
             Connection connection, Output output, Function<ClusterAdmin, Operation> order) {
         try (KvasirClient client = connection.open()) {
             OperationPrinter.print(screen, output, order.apply(client.admin()));

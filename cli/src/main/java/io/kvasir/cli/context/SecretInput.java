@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class SecretInput {
     private SecretInput() {}
 
-    static String read(String question) {
+    static String read(String prompt) {
         @Nullable Console console = Screen.isInputTerminal() ? System.console() : null;
         if (console != null) {
-            char[] typed = console.readPassword("%s", question);
+            char[] typed = console.readPassword("%s", prompt);
             return required(typed == null ? null : new String(typed));
         }
         try {

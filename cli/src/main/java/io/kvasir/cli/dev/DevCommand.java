@@ -7,7 +7,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.embedded.EphemeralCluster;
 import io.kvasir.embedded.EphemeralCluster.Ports;
-import io.kvasir.launcher.FolderLock;
+import io.kvasir.launcher.DirectoryLock;
 import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.LocalRegions;
@@ -18,7 +18,7 @@ import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.launcher.TcpProxy;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.node.app.StorageNode;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
@@ -149,14 +149,14 @@ public final class DevCommand implements Callable<Integer> {
     /// A cluster that serves requests.
     ///
     /// @param regions the ports of each region
-    /// @param folder its directory, if `kvasir link` needs it
+    /// @param directory its directory, if `kvasir link` needs it
     /// @param endpoint the `host:port` at which this machine reaches its gRPC API
     /// @param summary its size and the location of its data
     /// @param stopped the last line of output
     private record Started(
             AutoCloseable servers,
             List<Ports> regions,
-            Optional<Path> folder,
+            Optional<Path> directory,
             String endpoint,
             String summary,
             String stopped) {}
@@ -164,10 +164,10 @@ public final class DevCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Optional<Duration> lag = Optional.ofNullable(indexLag).map(DevCommand::parseLag);
-        Path folder = (data == null ? Path.of("data") : data).toAbsolutePath().normalize();
-        trial.validate(ephemeral ? 0 : LocalRegions.open(folder).clusters().size());
+        Path directory = (data == null ? Path.of("data") : data).toAbsolutePath().normalize();
+        trial.validate(ephemeral ? 0 : LocalRegions.open(directory).clusters().size());
         requireFree("--console-port", trial.requiredConsolePort());
-        Started cluster = ephemeral ? startEphemeral(lag) : startIn(folder, lag);
+        Started cluster = ephemeral ? startEphemeral(lag) : startIn(directory, lag);
         Deque<AutoCloseable> running = new ArrayDeque<>(List.of(cluster.servers()));
         AutoCloseable stop =
                 () -> {
@@ -185,7 +185,7 @@ public final class DevCommand implements Callable<Integer> {
                                 running));
             }
             boolean hasSampleData = sampleData && loadSampleData(cluster.endpoint());
-            new Greeting(cluster.summary(), regions, cluster.folder(), hasSampleData)
+            new ReadyMessage(cluster.summary(), regions, cluster.directory(), hasSampleData)
                     .print(screen.out());
         } catch (IOException | RuntimeException e) {
             stop.close();
@@ -288,38 +288,38 @@ public final class DevCommand implements Callable<Integer> {
 
     /// Links need settings files and stable ports, so regions run in a temporary directory.
     private Started startTemporary(Optional<Duration> lag) throws IOException {
-        Path folder = FolderContent.newFolder(null, "kvasir-ephemeral");
+        Path directory = DirectoryContent.newDirectory(null, "kvasir-ephemeral");
         try {
-            Started started = startIn(folder, lag);
+            Started started = startIn(directory, lag);
             AutoCloseable stop =
                     () -> {
                         started.servers().close();
-                        FolderContent.delete(folder);
+                        DirectoryContent.delete(directory);
                     };
             return new Started(
                     stop,
                     started.regions(),
-                    Optional.of(folder),
+                    Optional.of(directory),
                     started.endpoint(),
                     started.summary() + " until exit",
                     "stopped; the data is deleted");
         } catch (IOException | RuntimeException e) {
-            FolderContent.delete(folder);
+            DirectoryContent.delete(directory);
             throw e;
         }
     }
 
-    private Started startIn(Path folder, Optional<Duration> lag) throws IOException {
-        Files.createDirectories(folder);
+    private Started startIn(Path directory, Optional<Duration> lag) throws IOException {
+        Files.createDirectories(directory);
         // Must be set before the first logger is created.
-        System.setProperty("kvasir.log.file", folder.resolve("kvasir.log").toString());
+        System.setProperty("kvasir.log.file", directory.resolve("kvasir.log").toString());
         System.setProperty("kvasir.log.appender", "file");
         LibraryLogs.join();
         ProcessEnd.watchThreads();
-        FolderLock lock = FolderLock.take(folder);
+        DirectoryLock lock = DirectoryLock.take(directory);
         LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
-        LocalCluster first = cluster(folder, ports);
-        LocalRegions regions = trial.prepare(folder, ports);
+        LocalCluster first = cluster(directory, ports);
+        LocalRegions regions = trial.prepare(directory, ports);
         for (LocalCluster cluster : regions.clusters().values()) {
             // Written on every start, so that a later start without --host binds to loopback again.
             cluster.servers(Role.ROUTER).getFirst().change("host", host);
@@ -351,7 +351,7 @@ public final class DevCommand implements Callable<Integer> {
         return new Started(
                 running,
                 regions.clusters().values().stream().map(DevCommand::ports).toList(),
-                Optional.ofNullable(data).map(_ -> folder),
+                Optional.ofNullable(data).map(_ -> directory),
                 first.endpoints().getFirst(),
                 linked
                         + count
@@ -359,16 +359,16 @@ public final class DevCommand implements Callable<Integer> {
                         + ", replication "
                         + Math.min(count, REPLICAS_MAX)
                         + ", data in "
-                        + folder,
-                "stopped; the data is in " + folder);
+                        + directory,
+                "stopped; the data is in " + directory);
     }
 
-    private LocalCluster cluster(Path folder, LoopbackPorts ports) {
-        LocalCluster cluster = LocalCluster.open(folder);
+    private LocalCluster cluster(Path directory, LoopbackPorts ports) {
+        LocalCluster cluster = LocalCluster.open(directory);
         if (cluster.servers().isEmpty()) {
             int wanted = nodes == 0 ? trial.serversDefault() : nodes;
             return LocalCluster.create(
-                    folder,
+                    directory,
                     new LocalLayout(
                             1,
                             wanted,
@@ -382,7 +382,7 @@ public final class DevCommand implements Callable<Integer> {
         int present = cluster.servers(Role.NODE).size();
         if (nodes != 0 && nodes != present) {
             throw new InvalidArgumentException(
-                    folder
+                    directory
                             + " holds a cluster of "
                             + present
                             + " nodes; for a cluster of "

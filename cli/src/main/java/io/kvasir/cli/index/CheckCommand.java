@@ -13,7 +13,7 @@ import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
 import io.kvasir.engines.index.IndexCheck;
 import io.kvasir.engines.index.IndexCheck.Difference;
-import io.kvasir.engines.index.IndexCheck.Found;
+import io.kvasir.engines.index.IndexCheck.Result;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
 import java.io.IOException;
@@ -87,7 +87,7 @@ public final class CheckCommand implements Callable<Integer> {
         IndexCheck check =
                 new IndexCheck(client, described, each, Duration.ofSeconds(timeoutSeconds));
         long start = System.nanoTime();
-        Found found =
+        Result found =
                 ProgressDisplay.during(
                         screen,
                         () ->
@@ -105,7 +105,7 @@ public final class CheckCommand implements Callable<Integer> {
         return found.differences().isEmpty();
     }
 
-    private void print(String name, Found found) {
+    private void print(String name, Result found) {
         found.differences().stream()
                 .limit(SHOWN_MAX)
                 .forEach(difference -> screen.out().println(name + ": " + text(difference)));
@@ -141,7 +141,7 @@ public final class CheckCommand implements Callable<Integer> {
         return JsonItems.write(item, JsonFormat.PLAIN);
     }
 
-    private void write(JsonGenerator json, String name, Found found) throws IOException {
+    private void write(JsonGenerator json, String name, Result found) throws IOException {
         json.writeStartObject();
         json.writeStringField("table", table);
         json.writeStringField("index", name);

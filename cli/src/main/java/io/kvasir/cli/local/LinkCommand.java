@@ -35,7 +35,7 @@ public final class LinkCommand {
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
             description = "The cluster directory (default: data or .kvasir/local, whichever runs).")
-    private @Nullable Path folder;
+    private @Nullable Path directory;
 
     public LinkCommand(Screen screen) {
         this.screen = screen;
@@ -104,7 +104,7 @@ public final class LinkCommand {
     }
 
     private List<Path> directories() {
-        return folder == null ? DEFAULT_DIRECTORIES : List.of(folder);
+        return directory == null ? DEFAULT_DIRECTORIES : List.of(directory);
     }
 
     private RegionLinks running() {

@@ -9,7 +9,7 @@ import io.kvasir.launcher.RegionLinks;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ public final class LocalCommand {
             paramLabel = "DIR",
             defaultValue = ".kvasir/local",
             description = "The cluster directory (default: .kvasir/local).")
-    private Path folder;
+    private Path directory;
 
     public LocalCommand(Screen screen) {
         this.screen = screen;
@@ -61,12 +61,13 @@ public final class LocalCommand {
             description = "Create the cluster if it does not exist, and start all its servers.",
             mixinStandardHelpOptions = true)
     int up(@Mixin Shape shape, @Mixin TrialOptions trial) throws IOException {
-        trial.validate(LocalRegions.open(folder).clusters().size());
+        trial.validate(LocalRegions.open(directory).clusters().size());
         LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
         boolean hasDefault =
-                LocalCluster.open(folder).servers().isEmpty() && !Objects.equals(shape.grpcPort, 0);
+                LocalCluster.open(directory).servers().isEmpty()
+                        && !Objects.equals(shape.grpcPort, 0);
         LocalCluster first = firstRegion(shape, trial.serversDefault(), ports);
-        LocalRegions regions = trial.prepare(folder, ports);
+        LocalRegions regions = trial.prepare(directory, ports);
         regions.placeConsoles(region -> trial.preferredConsolePort(region, hasDefault), ports);
         first.servers(Role.CONTROL_PLANE)
                 .getFirst()
@@ -138,7 +139,7 @@ public final class LocalCommand {
     }
 
     private LocalCluster firstRegion(Shape shape, int serversDefault, LoopbackPorts ports) {
-        LocalCluster cluster = LocalCluster.open(folder);
+        LocalCluster cluster = LocalCluster.open(directory);
         if (cluster.servers().isEmpty()) {
             int nodes = or(shape.nodes, serversDefault);
             LocalLayout layout =
@@ -150,9 +151,9 @@ public final class LocalCommand {
                             or(shape.grpcPort, 7400),
                             or(shape.httpPort, 7480),
                             or(shape.dynamodbPort, 8000));
-            return LocalCluster.create(folder, layout, ports);
+            return LocalCluster.create(directory, layout, ports);
         }
-        screen.err().println("using the cluster in " + cluster.folder());
+        screen.err().println("using the cluster in " + cluster.directory());
         requireSize(cluster, Role.CONTROL_PLANE, shape.controlPlanes);
         requireSize(cluster, Role.NODE, shape.nodes);
         requireSize(cluster, Role.ROUTER, shape.routers);
@@ -168,7 +169,7 @@ public final class LocalCommand {
         int present = cluster.servers(role).size();
         if (wanted != null && wanted != present) {
             throw new InvalidArgumentException(
-                    cluster.folder()
+                    cluster.directory()
                             + " holds a cluster with "
                             + present
                             + " server(s) of type "
@@ -233,7 +234,7 @@ public final class LocalCommand {
         regions.links().stopServer();
         if (delete) {
             if (regions.areLinked()) {
-                FolderContent.delete(regions.first().folder().resolve(RegionLinks.DIRECTORY));
+                DirectoryContent.delete(regions.first().directory().resolve(RegionLinks.DIRECTORY));
             }
             for (LocalCluster cluster : regions.clusters().sequencedValues().reversed()) {
                 cluster.delete();
@@ -246,12 +247,12 @@ public final class LocalCommand {
     }
 
     private LocalRegions existing() {
-        LocalCluster cluster = LocalCluster.open(folder);
+        LocalCluster cluster = LocalCluster.open(directory);
         if (cluster.servers().isEmpty()) {
             throw new InvalidArgumentException(
-                    cluster.folder() + " contains no cluster; create one with: kvasir local up");
+                    cluster.directory() + " contains no cluster; create one with: kvasir local up");
         }
-        return LocalRegions.open(folder);
+        return LocalRegions.open(directory);
     }
 
     /// @return whether all servers are ready

@@ -16,16 +16,16 @@ public final class Confirmation {
             description = "Skip the confirmation prompt, which appears only on a terminal.")
     private boolean isGiven;
 
-    public boolean isGiven(Screen screen, String question) throws IOException {
+    public boolean isGiven(Screen screen, String prompt) throws IOException {
         if (isGiven || !screen.isErrTerminal() || !Screen.isInputTerminal()) {
             return true;
         }
-        screen.err().print(question + " [y/N] ");
+        screen.err().print(prompt + " [y/N] ");
         screen.err().flush();
-        @Nullable String answer =
+        @Nullable String input =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
                         .readLine();
-        if (answer != null && answer.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
+        if (input != null && input.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
             return true;
         }
         screen.err().println("nothing was deleted");

@@ -57,7 +57,7 @@ abstract class ServerCommand<C> implements Callable<Integer> {
         overrides.putAll(parsed(flags));
         Settings settings = Settings.load(Optional.ofNullable(file), System.getenv(), overrides);
         C config = server.parse().apply(settings);
-        settings.refuseUnknown();
+        settings.rejectUnknown();
         TextTable table = new TextTable(List.of("setting", "value", "source"));
         settings.described()
                 .forEach(each -> table.row(List.of(each.key(), each.value(), each.source())));

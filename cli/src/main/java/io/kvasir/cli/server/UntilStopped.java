@@ -8,7 +8,7 @@ public final class UntilStopped {
 
     /// Returns when the server is closed.
     public static void run(AutoCloseable server, Runnable closed) throws InterruptedException {
-        CountDownLatch asked = new CountDownLatch(1);
+        CountDownLatch requested = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(1);
         try {
             Runtime.getRuntime()
@@ -16,14 +16,14 @@ public final class UntilStopped {
                             Thread.ofPlatform()
                                     .name("shutdown")
                                     .unstarted(() -> {
-                                        asked.countDown();
+                                        requested.countDown();
                                         awaitQuietly(done);
                                     }));
         } catch (IllegalStateException shuttingDown) {
             // The signal arrived while the server was starting.
-            asked.countDown();
+            requested.countDown();
         }
-        asked.await();
+        requested.await();
         try {
             server.close();
             closed.run();

@@ -134,14 +134,14 @@ public final class ReplicaCommand {
         if (force && regions.size() > 1) {
             throw new InvalidArgumentException("--force removes one region at a time");
         }
-        String question =
+        String prompt =
                 "Remove the replica of "
                         + table
                         + " in "
                         + String.join(", ", regions)
                         + (force ? ", and lose its unreplicated writes?" : "?");
         try (KvasirClient client = connection.open()) {
-            if (!confirmation.isGiven(screen, question)) {
+            if (!confirmation.isGiven(screen, prompt)) {
                 return 1;
             }
             TableReplicas replicas = client.replicas(table);

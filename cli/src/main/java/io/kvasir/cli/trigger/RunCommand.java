@@ -159,7 +159,7 @@ public final class RunCommand implements Callable<Integer> {
         Duration limit = duration("--time-limit", limitSeconds);
         Duration pause = duration("--pause", pauseSeconds);
         CountDownLatch ended = new CountDownLatch(1);
-        Thread asked = endWithProcess(Thread.currentThread(), ended);
+        Thread requested = endWithProcess(Thread.currentThread(), ended);
         try (Closing parts = new Closing()) {
             Target target = target(limit, parts);
             KvasirClient client = parts.add(connection.open());
@@ -167,7 +167,7 @@ public final class RunCommand implements Callable<Integer> {
             return 0;
         } finally {
             ended.countDown();
-            forget(asked);
+            forget(requested);
         }
     }
 
@@ -199,7 +199,7 @@ public final class RunCommand implements Callable<Integer> {
     /// On Ctrl-C or SIGTERM, interrupts the command and lets it release its leases before the
     /// process exits.
     private static Thread endWithProcess(Thread running, CountDownLatch ended) {
-        Thread asked =
+        Thread requested =
                 Thread.ofPlatform()
                         .name("shutdown")
                         .unstarted(() -> {
@@ -210,8 +210,8 @@ public final class RunCommand implements Callable<Integer> {
                                 Thread.currentThread().interrupt();
                             }
                         });
-        Runtime.getRuntime().addShutdownHook(asked);
-        return asked;
+        Runtime.getRuntime().addShutdownHook(requested);
+        return requested;
     }
 
     private static void forget(Thread hook) {
@@ -272,7 +272,7 @@ public final class RunCommand implements Callable<Integer> {
         FunctionCounter.builder("kvasir.stream.changes.processed", trigger, Trigger::processed)
                 .description("Changes that were processed")
                 .register(registry);
-        FunctionCounter.builder("kvasir.stream.changes.set.aside", trigger, Trigger::setAside)
+        FunctionCounter.builder("kvasir.stream.changes.set.aside", trigger, Trigger::deadLettered)
                 .description("Changes dead-lettered after repeated failures")
                 .register(registry);
         AdminServer server = AdminServer.start(metricsHost, port, registry, Optional::empty);

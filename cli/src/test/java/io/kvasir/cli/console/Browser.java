@@ -30,7 +30,7 @@ public final class Browser implements AutoCloseable {
     private static final List<String> NAMES =
             List.of("chromium", "chromium-browser", "google-chrome", "chrome");
     private static final String LISTENING = "DevTools listening on ";
-    private static final long ANSWER_SECONDS_MAX = 60;
+    private static final long RESPONSE_SECONDS_MAX = 60;
     private static final Map<String, Integer> KEY_CODES =
             Map.of("Tab", 9, "Enter", 13, "Escape", 27, "ArrowDown", 40);
 
@@ -49,9 +49,10 @@ public final class Browser implements AutoCloseable {
         if (named != null) {
             return Optional.of(Path.of(named));
         }
-        List<String> folders = Arrays.asList(System.getenv().getOrDefault("PATH", "").split(":"));
+        List<String> directories =
+                Arrays.asList(System.getenv().getOrDefault("PATH", "").split(":"));
         return NAMES.stream()
-                .flatMap(name -> folders.stream().map(folder -> Path.of(folder, name)))
+                .flatMap(name -> directories.stream().map(directory -> Path.of(directory, name)))
                 .filter(Files::isExecutable)
                 .findFirst();
     }
@@ -87,7 +88,7 @@ public final class Browser implements AutoCloseable {
             socket =
                     http.newWebSocketBuilder()
                             .buildAsync(URI.create(listening()), new Messages())
-                            .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+                            .get(RESPONSE_SECONDS_MAX, TimeUnit.SECONDS);
             openPage();
         } catch (Exception e) {
             process.destroyForcibly();
@@ -205,19 +206,19 @@ public final class Browser implements AutoCloseable {
             message.put("sessionId", session);
         }
         message.set("params", json.valueToTree(parameters));
-        CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-        waiting.put(id, answer);
-        socket.sendText(message.toString(), true).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
-        return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        CompletableFuture<JsonNode> response = new CompletableFuture<>();
+        waiting.put(id, response);
+        socket.sendText(message.toString(), true).get(RESPONSE_SECONDS_MAX, TimeUnit.SECONDS);
+        return response.get(RESPONSE_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    private void hear(JsonNode message) {
+    private void receive(JsonNode message) {
         if (message.has("id")) {
-            CompletableFuture<JsonNode> answer = waiting.remove(message.get("id").asInt());
-            if (answer != null && message.has("error")) {
-                answer.completeExceptionally(new IOException(message.get("error").toString()));
-            } else if (answer != null) {
-                answer.complete(message.path("result"));
+            CompletableFuture<JsonNode> response = waiting.remove(message.get("id").asInt());
+            if (response != null && message.has("error")) {
+                response.completeExceptionally(new IOException(message.get("error").toString()));
+            } else if (response != null) {
+                response.complete(message.path("result"));
             }
             return;
         }
@@ -240,7 +241,7 @@ public final class Browser implements AutoCloseable {
             text.append(data);
             if (last) {
                 try {
-                    hear(json.readTree(text.toString()));
+                    receive(json.readTree(text.toString()));
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }

@@ -15,21 +15,21 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class ContextCommandTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private @Nullable Exception refusal;
+    private @Nullable Exception rejection;
 
     private String run(String... arguments) {
         out.reset();
-        refusal = null;
+        rejection = null;
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
         new CommandLine(
                         new ContextCommand(
                                 Screen.plain(print, print),
-                                () -> Contexts.in(folder.resolve("contexts")),
+                                () -> Contexts.in(directory.resolve("contexts")),
                                 () -> "it's"))
                 .setExecutionExceptionHandler((failure, _, _) -> {
-                    refusal = failure;
+                    rejection = failure;
                     return 1;
                 })
                 .execute(arguments);
@@ -76,20 +76,21 @@ class ContextCommandTest {
     void plainContextKeepsItsKeyFromGrpcAndItsReleasedFormat() {
         run("set", "live", "r1:7400", "--dynamodb", "r1:8000", "--access-key", "app");
 
-        assertThat(folder.resolve("contexts")).hasContent("*live r1:7400 http://r1:8000 app it's");
+        assertThat(directory.resolve("contexts"))
+                .hasContent("*live r1:7400 http://r1:8000 app it's");
     }
 
     @Test
     void errorsNameTheMissingSetting() {
         run("set", "trial", "r1:7400", "--access-key", "app");
-        assertThat(refusal)
+        assertThat(rejection)
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContaining("--dynamodb");
         run("env");
-        assertThat(refusal).hasMessageContaining("there is no current context");
+        assertThat(rejection).hasMessageContaining("there is no current context");
         run("set", "trial", "r1:7400");
         run("env");
-        assertThat(refusal)
+        assertThat(rejection)
                 .hasMessageContaining("kvasir context set trial r1:7400 --dynamodb HOST:PORT");
     }
 }

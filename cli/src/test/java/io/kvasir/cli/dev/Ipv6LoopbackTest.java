@@ -27,7 +27,7 @@ class Ipv6LoopbackTest {
     }
 
     /// Reads the whole request, then responds with as many bytes.
-    private static void answer(ServerSocket server) {
+    private static void respond(ServerSocket server) {
         Thread.ofVirtual()
                 .start(() -> {
                     try (Socket client = server.accept()) {
@@ -45,7 +45,7 @@ class Ipv6LoopbackTest {
             int port = server.getLocalPort();
             Ipv6Loopback loopback = Ipv6Loopback.open(List.of(port), warnings::add);
             assertThat(warnings).isEmpty();
-            answer(server);
+            respond(server);
             byte[] sent = "0123456789".repeat(BYTES / 10).getBytes(UTF_8);
             try (Socket client = new Socket(Ipv6Loopback.IPV6, port)) {
                 Thread writing =

@@ -12,7 +12,7 @@ import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Scan;
-import io.kvasir.launcher.FolderLock;
+import io.kvasir.launcher.DirectoryLock;
 import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.RunningCluster;
 import io.kvasir.launcher.Server;
@@ -70,7 +70,7 @@ class ReleasedDataIT {
     private static final Map<String, String> ORDERS = Map.of("TableName", "Orders");
     private static final List<String> INDEXES = List.of("byCity", "byState", "byTotal");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private volatile Duration clockOffset = Duration.ZERO;
 
@@ -116,7 +116,8 @@ class ReleasedDataIT {
         try (FileChannel channel = portsInTheData();
                 FileLock _ = channel.lock();
                 RunningCluster running =
-                        RunningCluster.start(cluster, FolderLock.take(cluster.folder()), node);
+                        RunningCluster.start(
+                                cluster, DirectoryLock.take(cluster.directory()), node);
                 KvasirClient client =
                         KvasirClient.builder()
                                 .endpoints(List.of(running.endpoint()))
@@ -246,20 +247,20 @@ class ReleasedDataIT {
         try (MappingIterator<JsonNode> lines =
                 DynamoDbCalls.JSON
                         .readerFor(JsonNode.class)
-                        .readValues(folder.resolve("shown").resolve(file).toFile())) {
+                        .readValues(directory.resolve("shown").resolve(file).toFile())) {
             return lines.readAll();
         }
     }
 
     private void unpack(String version) throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/xz")), "there is no xz");
-        Path archive = folder.resolve("archive");
+        Path archive = directory.resolve("archive");
         try (InputStream in =
                 ReleasedDataIT.class.getResourceAsStream("/released/" + version + ".tar.xz")) {
             Files.copy(Objects.requireNonNull(in), archive);
         }
         Process tar =
-                new ProcessBuilder("tar", "-xJf", archive.toString(), "-C", folder.toString())
+                new ProcessBuilder("tar", "-xJf", archive.toString(), "-C", directory.toString())
                         .inheritIO()
                         .start();
         assertThat(tar.waitFor()).as("tar unpacks it, with xz").isZero();
@@ -267,7 +268,7 @@ class ReleasedDataIT {
 
     /// Adapts the settings to this machine.
     private LocalCluster movedHere() throws IOException {
-        LocalCluster cluster = LocalCluster.open(folder.resolve("cluster"));
+        LocalCluster cluster = LocalCluster.open(directory.resolve("cluster"));
         LoopbackPorts ports = new LoopbackPorts(new SplittableRandom());
         Map<String, String> moved = new HashMap<>();
         for (ServerProcess server : cluster.servers()) {
@@ -300,7 +301,7 @@ class ReleasedDataIT {
     }
 
     private List<Item> shown(String table) throws IOException {
-        return Files.readAllLines(folder.resolve("shown").resolve(table + ".jsonl")).stream()
+        return Files.readAllLines(directory.resolve("shown").resolve(table + ".jsonl")).stream()
                 .map(line -> JsonItems.read(line, JsonFormat.DYNAMODB))
                 .toList();
     }

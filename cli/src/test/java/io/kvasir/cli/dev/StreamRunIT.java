@@ -15,7 +15,7 @@ import io.kvasir.client.PutItem;
 import io.kvasir.client.Query;
 import io.kvasir.client.TakenChange;
 import io.kvasir.client.TakenChanges;
-import io.kvasir.launcher.FolderLock;
+import io.kvasir.launcher.DirectoryLock;
 import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.RunningCluster;
@@ -57,18 +57,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StreamRunIT {
     private static final Duration WAIT = Duration.ofMinutes(2);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static RunningCluster running;
     private static String endpoint;
     private static KvasirClient client;
 
     @BeforeAll
     static void start() throws IOException {
-        Path data = Files.createDirectory(folder.resolve("data"));
+        Path data = Files.createDirectory(directory.resolve("data"));
         LocalCluster cluster =
                 LocalCluster.create(
                         data, LocalLayout.of(1, 1, 1), new LoopbackPorts(new SplittableRandom()));
-        running = RunningCluster.start(cluster, FolderLock.take(data));
+        running = RunningCluster.start(cluster, DirectoryLock.take(data));
         cluster.servers().forEach(server -> server.awaitServing(WAIT));
         endpoint = cluster.endpoints().getFirst();
         client = client(false);
@@ -156,9 +156,9 @@ class StreamRunIT {
     @Test
     void deliversToACommandAndDeadLettersFailuresUntilRetried() throws IOException {
         createTable("Letters");
-        Path seen = folder.resolve("seen");
-        Path mended = folder.resolve("mended");
-        Path script = folder.resolve("handler.sh");
+        Path seen = directory.resolve("seen");
+        Path mended = directory.resolve("mended");
+        Path script = directory.resolve("handler.sh");
         Files.writeString(
                 script,
                 """
@@ -217,16 +217,18 @@ class StreamRunIT {
     @Test
     void postsLambdaEventsOnlyToTheGivenUrl() throws IOException {
         createTable("Posts");
-        List<String> asked = new CopyOnWriteArrayList<>();
+        List<String> requested = new CopyOnWriteArrayList<>();
         List<String> events = new CopyOnWriteArrayList<>();
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext(
                 "/",
                 exchange -> {
-                    asked.add(exchange.getRequestURI().getPath());
+                    requested.add(exchange.getRequestURI().getPath());
                     events.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-                    answer(exchange, List.of(503, 302, 200).get(Math.min(2, asked.size() - 1)));
+                    respond(
+                            exchange,
+                            List.of(503, 302, 200).get(Math.min(2, requested.size() - 1)));
                 });
         server.start();
         put("Posts", "a", "new");
@@ -241,12 +243,12 @@ class StreamRunIT {
                         "--pause=0.01",
                         "--endpoint=" + endpoint)) {
             await().atMost(WAIT)
-                    .untilAsserted(() -> assertThat(asked).as(running.said()).hasSize(3));
+                    .untilAsserted(() -> assertThat(requested).as(running.said()).hasSize(3));
             assertThat(running.said()).contains("status 503", "status 302");
         } finally {
             server.stop(0);
         }
-        assertThat(asked).containsOnly("/hook");
+        assertThat(requested).containsOnly("/hook");
         assertThat(events).containsOnly(events.getFirst());
         assertThat(events.getFirst())
                 .startsWith("{\"Records\":[{\"eventID\":\"")
@@ -264,7 +266,7 @@ class StreamRunIT {
                         "\"OldImage\":{");
     }
 
-    private static void answer(HttpExchange exchange, int status) throws IOException {
+    private static void respond(HttpExchange exchange, int status) throws IOException {
         exchange.getResponseHeaders().add("Location", "/elsewhere");
         exchange.sendResponseHeaders(status, -1);
         exchange.close();
@@ -300,13 +302,13 @@ class StreamRunIT {
     }
 
     private static Running runScript(String table, String script) throws IOException {
-        Path file = Files.writeString(folder.resolve(table + ".sh"), script);
+        Path file = Files.writeString(directory.resolve(table + ".sh"), script);
         return new Running(
                 "stream",
                 "run",
                 table,
                 "--group=g",
-                "--exec=sh " + file + " " + folder.resolve(table),
+                "--exec=sh " + file + " " + directory.resolve(table),
                 "--attempts=2",
                 "--pause=0.01",
                 "--time-limit=600",
@@ -328,7 +330,7 @@ class StreamRunIT {
         try (Running running = runScript("Partial", script)) {
             await().atMost(WAIT)
                     .untilAsserted(() ->
-                            assertThat(read(folder.resolve("Partial")).lines())
+                            assertThat(read(directory.resolve("Partial")).lines())
                                     .as(running.said())
                                     .containsExactly("abXde", "Xde", "Xde", "X", "X", "de"));
         }
@@ -339,7 +341,7 @@ class StreamRunIT {
     void endsTheCommandOfAMemberThatLostItsLease() throws IOException {
         createTable("Leases");
         put("Leases", "a", "v1");
-        Path pid = folder.resolve("Leases");
+        Path pid = directory.resolve("Leases");
         try (Running running =
                 runScript("Leases", "trap '' TERM; echo $$ >> \"$1\"; exec sleep 600")) {
             await().atMost(WAIT).until(() -> read(pid).endsWith("\n"));

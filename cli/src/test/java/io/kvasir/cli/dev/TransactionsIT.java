@@ -23,7 +23,7 @@ import io.kvasir.client.TransactGet;
 import io.kvasir.client.TransactWrite;
 import io.kvasir.client.TransactionCanceledException;
 import io.kvasir.client.UpdateItem;
-import io.kvasir.launcher.FolderLock;
+import io.kvasir.launcher.DirectoryLock;
 import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.RunningCluster;
@@ -64,20 +64,20 @@ class TransactionsIT {
     /// The last command's standard error.
     private static final AtomicReference<String> LAST_ERRORS = new AtomicReference<>("");
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static RunningCluster running;
     private static String endpoint;
 
     @BeforeAll
     static void start() throws IOException {
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         Files.createDirectories(data);
         LocalCluster cluster =
                 LocalCluster.create(
                         data,
                         new LocalLayout(1, 3, 1, 3, 0, 0, 0),
                         new LoopbackPorts(new SplittableRandom()));
-        running = RunningCluster.start(cluster, FolderLock.take(data));
+        running = RunningCluster.start(cluster, DirectoryLock.take(data));
         cluster.servers().forEach(server -> server.awaitServing(Duration.ofSeconds(60)));
         endpoint = cluster.endpoints().getFirst();
         try (KvasirClient client = client(false)) {
@@ -329,7 +329,7 @@ class TransactionsIT {
 
     @Test
     void commandRunsTransactionsAndStatements() throws IOException {
-        Path file = folder.resolve("actions.json");
+        Path file = directory.resolve("actions.json");
         Files.writeString(
                 file,
                 """
@@ -392,11 +392,11 @@ class TransactionsIT {
                         new String[] {"item", "put", TABLE, "id=s1"},
                         new String[] {"item", "delete", TABLE, "id=s1"},
                         new String[] {"item", "update", TABLE, "id=s1", "--remove", "n"})) {
-            List<String> refused = new ArrayList<>(List.of(write));
-            refused.addAll(List.of("--if", "n=5", "--json"));
-            assertThat(kvasir(3, refused.toArray(String[]::new))).isEmpty();
-            refused.add("--return-on-failure");
-            assertThat(kvasir(3, refused.toArray(String[]::new))).contains("\"n\":4");
+            List<String> rejected = new ArrayList<>(List.of(write));
+            rejected.addAll(List.of("--if", "n=5", "--json"));
+            assertThat(kvasir(3, rejected.toArray(String[]::new))).isEmpty();
+            rejected.add("--return-on-failure");
+            assertThat(kvasir(3, rejected.toArray(String[]::new))).contains("\"n\":4");
         }
         String statement = "UPDATE Trial SET n = 1 WHERE id = 's1' AND n = 5";
         assertThat(kvasir(3, "sql", statement, "--return-on-failure", "--json"))
@@ -434,7 +434,7 @@ class TransactionsIT {
 
     @Test
     void commandRunsBatchesAndReportsCapacity() throws IOException {
-        Path file = folder.resolve("batch.json");
+        Path file = directory.resolve("batch.json");
         Files.writeString(
                 file,
                 """

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClosedServersIT {
     private static final int PARTITIONS = 2;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
     void closedServersAreGarbageCollected() throws Exception {
@@ -34,7 +34,7 @@ class ClosedServersIT {
 
     private List<WeakReference<Object>> useAndClose() throws Exception {
         try (ElasticCluster world =
-                        new ElasticCluster(folder, PARTITIONS, ElasticCluster.byOrderOnly());
+                        new ElasticCluster(directory, PARTITIONS, ElasticCluster.byOrderOnly());
                 SteadyCounters counters = new SteadyCounters(world.client())) {
             counters.create();
             counters.start();

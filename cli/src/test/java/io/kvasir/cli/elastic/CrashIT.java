@@ -34,7 +34,7 @@ class CrashIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final boolean ALL = Boolean.getBoolean("kvasir.crashes.all");
 
-    enum Struck {
+    enum Injected {
         CONTROL_LEADER,
         LEADER,
         TARGET,
@@ -42,14 +42,14 @@ class CrashIT {
         ALL_NODES
     }
 
-    record Case(Enum<?> step, Struck struck) {
+    record Case(Enum<?> step, Injected injected) {
         @Override
         public String toString() {
             return step.getDeclaringClass().getEnclosingClass().getSimpleName()
                     + " "
                     + step
                     + ", "
-                    + struck;
+                    + injected;
         }
     }
 
@@ -59,8 +59,8 @@ class CrashIT {
     private SteadyCounters counters;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        world = new ElasticCluster(folder, 1, ElasticCluster.byOrderOnly());
+    void start(@TempDir Path directory) throws Exception {
+        world = new ElasticCluster(directory, 1, ElasticCluster.byOrderOnly());
         counters = new SteadyCounters(world.client());
         counters.create();
         world.awaitRest(1);
@@ -86,9 +86,9 @@ class CrashIT {
     static List<Case> moves() {
         List<Case> cases = new ArrayList<>();
         for (MoveSteps.Step step : MoveSteps.Step.values()) {
-            for (Struck struck : Struck.values()) {
-                Case each = new Case(step, struck);
-                if (ALL || !isLikeAnother(step, struck)) {
+            for (Injected injected : Injected.values()) {
+                Case each = new Case(step, injected);
+                if (ALL || !isLikeAnother(step, injected)) {
                     cases.add(each);
                 }
             }
@@ -96,23 +96,24 @@ class CrashIT {
         return chosen(cases);
     }
 
-    private static boolean isLikeAnother(MoveSteps.Step step, Struck struck) {
+    private static boolean isLikeAnother(MoveSteps.Step step, Injected injected) {
         return switch (step) {
             // Equivalent to ADDING, ADDED, and a finished move.
             case JOINED, REMOVING, LEFT -> true;
             // The control plane learns of the replica, the new member and the new leader.
             case STORED, ADDING, HANDING ->
-                    struck == Struck.SOURCE
-                            || struck == Struck.ALL_NODES
-                            || struck == Struck.CONTROL_LEADER;
-            case ADDED -> struck == Struck.SOURCE || struck == Struck.ALL_NODES;
-            case COPYING, HANDED -> struck == Struck.SOURCE;
+                    injected == Injected.SOURCE
+                            || injected == Injected.ALL_NODES
+                            || injected == Injected.CONTROL_LEADER;
+            case ADDED -> injected == Injected.SOURCE || injected == Injected.ALL_NODES;
+            case COPYING, HANDED -> injected == Injected.SOURCE;
             // The control plane knows only that a snapshot transfer has begun.
-            case COPIED, INSTALLED -> struck == Struck.SOURCE || struck == Struck.CONTROL_LEADER;
-            case REMOVED -> struck == Struck.ALL_NODES;
+            case COPIED, INSTALLED ->
+                    injected == Injected.SOURCE || injected == Injected.CONTROL_LEADER;
+            case REMOVED -> injected == Injected.ALL_NODES;
             // The group has moved on; this step concerns only the old replica's node.
-            case LEAVING -> struck != Struck.SOURCE && struck != Struck.CONTROL_LEADER;
-            case UNLOGGED -> struck != Struck.SOURCE;
+            case LEAVING -> injected != Injected.SOURCE && injected != Injected.CONTROL_LEADER;
+            case UNLOGGED -> injected != Injected.SOURCE;
         };
     }
 
@@ -120,15 +121,15 @@ class CrashIT {
         List<Case> cases = new ArrayList<>();
         for (SplitSteps.Step step : SplitSteps.Step.values()) {
             if (ALL || isReported(step)) {
-                cases.add(new Case(step, Struck.CONTROL_LEADER));
+                cases.add(new Case(step, Injected.CONTROL_LEADER));
             }
-            cases.add(new Case(step, Struck.LEADER));
+            cases.add(new Case(step, Injected.LEADER));
         }
         for (MergeSteps.Step step : MergeSteps.Step.values()) {
             boolean isOnTheWay =
                     step != MergeSteps.Step.ABANDONED && step != MergeSteps.Step.UNSEALED;
             if (isOnTheWay && (ALL || isReported(step))) {
-                cases.add(new Case(step, Struck.CONTROL_LEADER));
+                cases.add(new Case(step, Injected.CONTROL_LEADER));
             }
         }
         return chosen(cases);
@@ -163,7 +164,7 @@ class CrashIT {
             world.awaitRest(2);
             move = begun(at.step(), leads);
         }
-        strike(at, move.before().id().value(), move.from(), move.to());
+        inject(at, move.before().id().value(), move.from(), move.to());
         requireOver(2);
         Set<String> after = new TreeSet<>(ElasticCluster.nodesOf(move.before()));
         after.remove(move.from());
@@ -219,7 +220,7 @@ class CrashIT {
         } else {
             world.client().admin().merge(partition);
         }
-        strike(at, partition, "", "");
+        inject(at, partition, "", "");
         requireOver(isSplit ? 2 : 1);
     }
 
@@ -238,31 +239,31 @@ class CrashIT {
     }
 
     /// Waits for the step and crashes the victim there; the others continue at once.
-    private void strike(Case at, long partition, String from, String to) throws Exception {
+    private void inject(Case at, long partition, String from, String to) throws Exception {
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> world.gate().isHeld());
-        if (at.struck() == Struck.CONTROL_LEADER) {
+        if (at.injected() == Injected.CONTROL_LEADER) {
             String ended = world.crashControlLeader();
             world.gate().goOn();
             progress();
             world.startControl(ended);
             return;
         }
-        Set<String> struck =
-                switch (at.struck()) {
+        Set<String> injected =
+                switch (at.injected()) {
                     case LEADER -> Set.of(world.leader(partition));
                     case TARGET -> Set.of(to);
                     case SOURCE -> Set.of(from);
                     case ALL_NODES -> Set.copyOf(ElasticCluster.NODES);
                     case CONTROL_LEADER -> Set.of();
                 };
-        world.crash(struck);
+        world.crash(injected);
         world.gate().goOn();
-        if (at.struck() != Struck.ALL_NODES) {
+        if (at.injected() != Injected.ALL_NODES) {
             progress();
         }
-        world.restart(struck);
+        world.restart(injected);
     }
 
     /// Clients are served although a server is down.

@@ -66,7 +66,7 @@ final class ElasticCluster implements AutoCloseable {
     private static final Duration SOON = Duration.ofMillis(20);
     private static final String HOST = "127.0.0.1";
 
-    private final Path folder;
+    private final Path directory;
     private final ElasticLimits limits;
     private final int partitions;
     private final StepGate gate = new StepGate();
@@ -79,8 +79,8 @@ final class ElasticCluster implements AutoCloseable {
     private final Router router;
     private final KvasirClient client;
 
-    ElasticCluster(Path folder, int partitions, ElasticLimits limits) throws IOException {
-        this.folder = folder;
+    ElasticCluster(Path directory, int partitions, ElasticLimits limits) throws IOException {
+        this.directory = directory;
         this.partitions = partitions;
         this.limits = limits;
         configure(new LoopbackPorts(new SecureRandom()));
@@ -132,7 +132,7 @@ final class ElasticCluster implements AutoCloseable {
                             port(peer.grpcAddress()),
                             port(peer.raftAddress()),
                             0,
-                            folder.resolve(peer.id()),
+                            directory.resolve(peer.id()),
                             peers,
                             3,
                             NODES.size(),
@@ -158,7 +158,7 @@ final class ElasticCluster implements AutoCloseable {
                             ports.next(),
                             ports.next(),
                             0,
-                            folder.resolve(name),
+                            directory.resolve(name),
                             "",
                             peers.stream().map(Peer::grpcAddress).toList(),
                             new NodeConfig.Memory(32 << 20, 8 << 20, 8 << 20),
@@ -379,7 +379,7 @@ final class ElasticCluster implements AutoCloseable {
         List<PartitionId> running = node.replicas().all().stream().map(Replica::partition).toList();
         assertThat(running).as("held by %s", name).containsExactlyElementsOf(wanted);
         assertThat(node.replicas().stopped()).as("left in the store of %s", name).isEmpty();
-        assertThat(count(folder.resolve(name).resolve("raft").resolve("log")))
+        assertThat(count(directory.resolve(name).resolve("raft").resolve("log")))
                 .as("logs of %s", name)
                 .isEqualTo(wanted.size());
     }

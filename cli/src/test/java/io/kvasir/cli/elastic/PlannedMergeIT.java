@@ -25,13 +25,14 @@ class PlannedMergeIT {
     /// There are never fewer partitions than nodes.
     private static final int PARTITIONS = ElasticCluster.NODES.size();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void mergesSmallColdNeighboursOnceOldEnough() throws Exception {
         MergeLimits soon = new MergeLimits(true, 64 << 20, AGE);
         try (ElasticCluster world =
-                        new ElasticCluster(folder, PARTITIONS, ElasticCluster.byOrderOnly(soon));
+                        new ElasticCluster(
+                                directory, PARTITIONS, ElasticCluster.byOrderOnly(soon));
                 SteadyCounters counters = new SteadyCounters(world.client())) {
             counters.create();
             world.awaitRest(PARTITIONS);
@@ -58,7 +59,7 @@ class PlannedMergeIT {
     void mergesSmallIntoLargePartitionButNotTheReverse() throws Exception {
         MergeLimits tiny = new MergeLimits(false, 1024, AGE);
         try (ElasticCluster world =
-                        new ElasticCluster(folder, 1, ElasticCluster.byOrderOnly(tiny));
+                        new ElasticCluster(directory, 1, ElasticCluster.byOrderOnly(tiny));
                 SteadyCounters counters = new SteadyCounters(world.client())) {
             counters.create();
             ClusterAdmin admin = world.client().admin();

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ContextsTest {
     private static final DynamoDb APP = new DynamoDb("http://r1.example:8000", "app", "s3cret");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Path file;
 
     @BeforeEach
     void name() {
-        file = folder.resolve("new/contexts");
+        file = directory.resolve("new/contexts");
         Contexts.in(file).set("trial", "127.0.0.1:7400", Optional.empty());
         Contexts.in(file).set("live", "r1.example:7400,r2.example:7400", Optional.of(APP));
     }
@@ -53,14 +53,14 @@ class ContextsTest {
 
     @Test
     void savesUnderHomeAndReadsTheAccountsFileUntilThen() {
-        Path account = folder.resolve("account");
-        Map<String, String> environment = Map.of("HOME", folder.resolve("home").toString());
+        Path account = directory.resolve("account");
+        Map<String, String> environment = Map.of("HOME", directory.resolve("home").toString());
         Contexts.ofUser(Map.of(), account).set("old", "a:1", Optional.empty());
 
         assertThat(Contexts.ofUser(environment, account).current()).contains("old");
         Contexts.ofUser(environment, account).set("new", "b:1", Optional.empty());
 
-        assertThat(Contexts.in(folder.resolve("home/.config/kvasir/contexts")).endpoints())
+        assertThat(Contexts.in(directory.resolve("home/.config/kvasir/contexts")).endpoints())
                 .containsOnlyKeys("old", "new");
         assertThat(Contexts.in(account.resolve(".config/kvasir/contexts")).endpoints())
                 .containsOnlyKeys("old");
@@ -71,12 +71,12 @@ class ContextsTest {
     @Test
     void theConfigurationDirectoryOutranksHome() {
         Map<String, String> environment =
-                Map.of("HOME", folder.toString(), "XDG_CONFIG_HOME", folder + "/xdg");
+                Map.of("HOME", directory.toString(), "XDG_CONFIG_HOME", directory + "/xdg");
 
-        Contexts.ofUser(environment, folder).set("one", "a:1", Optional.empty());
+        Contexts.ofUser(environment, directory).set("one", "a:1", Optional.empty());
 
-        assertThat(folder.resolve("xdg/kvasir/contexts")).exists();
-        assertThat(folder.resolve(".config")).doesNotExist();
+        assertThat(directory.resolve("xdg/kvasir/contexts")).exists();
+        assertThat(directory.resolve(".config")).doesNotExist();
     }
 
     @Test

@@ -51,12 +51,12 @@ import org.junit.jupiter.api.io.TempDir;
 class FollowedTableIT {
     private static final Duration WAIT = Duration.ofMinutes(2);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static RunningCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = RunningCluster.startNew(folder);
+        cluster = RunningCluster.startNew(directory);
     }
 
     @AfterAll
@@ -95,9 +95,9 @@ class FollowedTableIT {
     void tailPrintsChangesAndResumePosition() {
         try (KvasirClient client = client(false)) {
             client.createTable("Plain", KeySchema.of("id", KeyType.S));
-            Ran refused = run("stream", "tail", "Plain");
-            assertThat(refused.status()).isEqualTo(1);
-            assertThat(refused.err()).contains("kvasir table stream Plain NEW_AND_OLD_IMAGES");
+            Ran rejected = run("stream", "tail", "Plain");
+            assertThat(rejected.status()).isEqualTo(1);
+            assertThat(rejected.err()).contains("kvasir table stream Plain NEW_AND_OLD_IMAGES");
             assertThat(run("table", "stream", "Plain", "NEW_AND_OLD_IMAGES").status()).isZero();
             await().atMost(WAIT)
                     .until(() ->

@@ -49,8 +49,8 @@ class TableCommandIT {
     private static RunningCluster cluster;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
-        cluster = RunningCluster.startNew(folder);
+    static void start(@TempDir Path directory) throws IOException {
+        cluster = RunningCluster.startNew(directory);
     }
 
     @AfterAll

@@ -55,7 +55,7 @@ public final class DirectTransport implements Transport {
         } catch (RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         }
-        return reply.handle((value, thrown) -> thrown == null ? answered(value) : failed(thrown));
+        return reply.handle((value, thrown) -> thrown == null ? responded(value) : failed(thrown));
     }
 
     @Override
@@ -89,8 +89,8 @@ public final class DirectTransport implements Transport {
     }
 
     @SuppressWarnings("unchecked") // `start` returns the response type of the method.
-    private static <R> CallResult<R> answered(Object value) {
-        return new CallResult.Answered<>((R) value);
+    private static <R> CallResult<R> responded(Object value) {
+        return new CallResult.Responded<>((R) value);
     }
 
     private static <R> CallResult<R> failed(Throwable thrown) {

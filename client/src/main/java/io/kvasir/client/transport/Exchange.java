@@ -40,14 +40,14 @@ final class Exchange implements ClientResponseObserver<ExchangeRequests, Exchang
     private static final long SWEEP_MILLIS = 20;
 
     /// The callback for a request's outcome. It is called once and must not block.
-    interface Answer {
+    interface Callback {
         void replied(ExchangeReply reply);
 
         /// @param sent false only if the request certainly never left this process
         void failed(StatusRuntimeException status, boolean sent);
     }
 
-    private record Request(ExchangeRequest.Builder message, Deadline deadline, Answer answer) {}
+    private record Request(ExchangeRequest.Builder message, Deadline deadline, Callback callback) {}
 
     private final Executor threads;
     private final ScheduledExecutorService timer;
@@ -106,19 +106,19 @@ final class Exchange implements ClientResponseObserver<ExchangeRequests, Exchang
     }
 
     /// @return false, without any effect, if the exchange is closing
-    boolean send(ExchangeRequest.Builder message, Deadline deadline, Answer answer) {
+    boolean send(ExchangeRequest.Builder message, Deadline deadline, Callback callback) {
         synchronized (this) {
             if (closing) {
                 return false;
             }
             if (waiting.size() < WAITING_MAX) {
-                waiting.add(new Request(message, deadline, answer));
+                waiting.add(new Request(message, deadline, callback));
                 watch();
                 write();
                 return true;
             }
         }
-        answer.failed(
+        callback.failed(
                 status(
                         Status.UNAVAILABLE,
                         WAITING_MAX + " requests are queued, which is the limit"),
@@ -176,18 +176,18 @@ final class Exchange implements ClientResponseObserver<ExchangeRequests, Exchang
 
     @Override
     public void onNext(ExchangeReplies replies) {
-        List<Request> answered = new ArrayList<>(replies.getRepliesCount());
+        List<Request> responded = new ArrayList<>(replies.getRepliesCount());
         synchronized (this) {
             for (ExchangeReply reply : replies.getRepliesList()) {
-                answered.add(inFlight.remove(reply.getId()));
+                responded.add(inFlight.remove(reply.getId()));
             }
             closing |= replies.getClosing();
         }
-        for (int i = 0; i < answered.size(); i++) {
-            Request request = answered.get(i);
+        for (int i = 0; i < responded.size(); i++) {
+            Request request = responded.get(i);
             // A request whose deadline has passed was already removed.
             if (request != null) {
-                request.answer().replied(replies.getReplies(i));
+                request.callback().replied(replies.getReplies(i));
             }
         }
         if (replies.getClosing()) {
@@ -211,17 +211,17 @@ final class Exchange implements ClientResponseObserver<ExchangeRequests, Exchang
 
     private void end(StatusRuntimeException status) {
         List<Request> unsent;
-        List<Request> unanswered;
+        List<Request> pending;
         synchronized (this) {
             ending = status;
             closing = true;
             unsent = List.copyOf(waiting);
-            unanswered = List.copyOf(inFlight.values());
+            pending = List.copyOf(inFlight.values());
             waiting.clear();
             inFlight.clear();
         }
-        unsent.forEach(request -> request.answer().failed(status, false));
-        unanswered.forEach(request -> request.answer().failed(status, true));
+        unsent.forEach(request -> request.callback().failed(status, false));
+        pending.forEach(request -> request.callback().failed(status, true));
     }
 
     private synchronized void watch() {
@@ -238,19 +238,19 @@ final class Exchange implements ClientResponseObserver<ExchangeRequests, Exchang
 
     private void sweep() {
         List<Request> unsent = new ArrayList<>();
-        List<Request> unanswered = new ArrayList<>();
+        List<Request> pending = new ArrayList<>();
         synchronized (this) {
             sweeping = false;
             takeExpired(waiting, unsent);
-            takeExpired(inFlight.values(), unanswered);
+            takeExpired(inFlight.values(), pending);
             if (!waiting.isEmpty() || !inFlight.isEmpty()) {
                 watch();
             }
         }
         StatusRuntimeException status =
                 status(Status.DEADLINE_EXCEEDED, "no response before the deadline");
-        unsent.forEach(request -> request.answer().failed(status, false));
-        unanswered.forEach(request -> request.answer().failed(status, true));
+        unsent.forEach(request -> request.callback().failed(status, false));
+        pending.forEach(request -> request.callback().failed(status, true));
     }
 
     private static void takeExpired(Collection<Request> from, List<Request> expired) {

@@ -110,8 +110,8 @@ public final class Failover implements Transport {
                         observe(
                                 result instanceof CallResult.Failed<R> failed && isOutage(failed),
                                 sent);
-                        return !isHome && result instanceof CallResult.Answered<R> answered
-                                ? new CallResult.Answered<>(portable(answered.reply()))
+                        return !isHome && result instanceof CallResult.Responded<R> responded
+                                ? new CallResult.Responded<>(portable(responded.reply()))
                                 : result;
                     });
         }

@@ -8,7 +8,7 @@ import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.routing.retry.Backoff;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import io.kvasir.routing.rpc.CallResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -153,7 +153,7 @@ public final class Retries {
 
         private void ended(CallResult<R> result) {
             switch (result) {
-                case CallResult.Answered<R> answered -> reply.complete(answered.reply());
+                case CallResult.Responded<R> responded -> reply.complete(responded.reply());
                 case CallResult.Failed<R> failed ->
                         failed(RetryRules.failureOf(failed, kind != Kind.READ));
             }
@@ -162,7 +162,7 @@ public final class Retries {
         private void failed(RequestFailure failure) {
             failures++;
             internalFailures += failure.code() == ErrorCode.INTERNAL ? 1 : 0;
-            Repeat repeat = kind == Kind.WRITE ? Repeat.UNSAFE : Repeat.SAFE;
+            Idempotency repeat = kind == Kind.WRITE ? Idempotency.UNSAFE : Idempotency.SAFE;
             long pause =
                     Math.max(backoff.pauseNanos(failures, random), failure.retryAfter().toNanos());
             boolean again =

@@ -20,8 +20,8 @@ import io.kvasir.proto.v1.ExecuteTransactionResponse;
 import io.kvasir.proto.v1.TransactWriteResponse;
 import io.kvasir.proto.v1.WatchRequest;
 import io.kvasir.routing.rpc.CallResult;
-import io.kvasir.routing.rpc.Silence;
 import io.kvasir.routing.rpc.UnaryCall;
+import io.kvasir.routing.rpc.UnresponsiveDetector;
 import io.kvasir.routing.wire.DataMethod;
 import io.kvasir.routing.wire.DataMethods;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class RouterEndpoint {
     /// may cost a full timeout.
     private final ExpiringFlag silent = new ExpiringFlag(Duration.ofSeconds(10));
 
-    private final Silence silence;
+    private final UnresponsiveDetector silence;
 
     RouterEndpoint(
             ManagedChannel channel,
@@ -68,7 +68,7 @@ final class RouterEndpoint {
         this.nanoTime = nanoTime;
         this.threads = threads;
         this.timer = timer;
-        this.silence = new Silence(nanoTime.getAsLong());
+        this.silence = new UnresponsiveDetector(nanoTime.getAsLong());
     }
 
     /// Whether the router recently failed to respond, or announced its shutdown.
@@ -123,10 +123,10 @@ final class RouterEndpoint {
 
     /// Converts a failure embedded in a response into a failed result.
     private static <R> CallResult<R> unwrapFailure(CallResult<R> result) {
-        if (!(result instanceof CallResult.Answered<R> answered)) {
+        if (!(result instanceof CallResult.Responded<R> responded)) {
             return result;
         }
-        return switch (answered.reply()) {
+        return switch (responded.reply()) {
             case TransactWriteResponse reply when reply.hasFailure() -> failed(reply.getFailure());
             case ExecuteStatementResponse reply when reply.hasFailure() ->
                     failed(reply.getFailure());
@@ -146,8 +146,8 @@ final class RouterEndpoint {
             ExchangeRequest.Builder message,
             Deadline deadline) {
         CompletableFuture<CallResult<R>> result = new CompletableFuture<>();
-        Exchange.Answer answer =
-                new Exchange.Answer() {
+        Exchange.Callback callback =
+                new Exchange.Callback() {
                     @Override
                     public void replied(ExchangeReply reply) {
                         if (message.hasTransactWrite()
@@ -174,11 +174,11 @@ final class RouterEndpoint {
                         }
                     }
                 };
-        if (!exchange().send(message, deadline, answer)) {
+        if (!exchange().send(message, deadline, callback)) {
             // The call has just ended. Try one new call, and fail if that has ended too.
             Exchange next = exchange();
-            if (!next.send(message, deadline, answer)) {
-                answer.failed(next.ending(), false);
+            if (!next.send(message, deadline, callback)) {
+                callback.failed(next.ending(), false);
             }
         }
         return result;
@@ -211,7 +211,7 @@ final class RouterEndpoint {
     private <R> CallResult<R> observed(CallResult<R> result, long sentNanos) {
         long now = nanoTime.getAsLong();
         if (!(result instanceof CallResult.Failed<R> failed)) {
-            silence.answered(now);
+            silence.onResponse(now);
             return result;
         }
         Status.Code code = failed.status().getStatus().getCode();
@@ -219,7 +219,7 @@ final class RouterEndpoint {
             avoid();
         } else if (code != Status.Code.DEADLINE_EXCEEDED
                 || Errors.fromStatus(failed.status()).isPresent()) {
-            silence.answered(now);
+            silence.onResponse(now);
         } else if (silence.missed(sentNanos, now)) {
             silent.set(now);
         }
@@ -249,10 +249,10 @@ final class RouterEndpoint {
     @SuppressWarnings("unchecked") // The protocol pairs each method with its response type.
     private static <R> CallResult<R> result(ExchangeReply reply) {
         return switch (reply.getReplyCase()) {
-            case ITEM -> new CallResult.Answered<>((R) reply.getItem());
-            case WRITE -> new CallResult.Answered<>((R) reply.getWrite());
-            case PAGE -> new CallResult.Answered<>((R) reply.getPage());
-            case TRANSACTION -> new CallResult.Answered<>((R) reply.getTransaction());
+            case ITEM -> new CallResult.Responded<>((R) reply.getItem());
+            case WRITE -> new CallResult.Responded<>((R) reply.getWrite());
+            case PAGE -> new CallResult.Responded<>((R) reply.getPage());
+            case TRANSACTION -> new CallResult.Responded<>((R) reply.getTransaction());
             case ERROR -> failed(reply.getError());
             case REPLY_NOT_SET ->
                     new CallResult.Failed<>(

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class RouterFeed implements ChangeFeed, ClientResponseObserver<WatchRequest, WatchResponse> {
     private @Nullable ClientCallStreamObserver<WatchRequest> call;
     private CompletableFuture<Optional<WatchResponse>> next = new CompletableFuture<>();
-    private boolean asked;
+    private boolean requested;
     private boolean ended;
 
     private RouterFeed() {}
@@ -47,8 +47,8 @@ final class RouterFeed implements ChangeFeed, ClientResponseObserver<WatchReques
         CompletableFuture<Optional<WatchResponse>> reply;
         synchronized (this) {
             reply = next;
-            from = asked || ended ? null : call;
-            asked = true;
+            from = requested || ended ? null : call;
+            requested = true;
         }
         if (from != null) {
             from.request(1);
@@ -62,7 +62,7 @@ final class RouterFeed implements ChangeFeed, ClientResponseObserver<WatchReques
         synchronized (this) {
             reader = next;
             next = new CompletableFuture<>();
-            asked = false;
+            requested = false;
         }
         reader.complete(Optional.of(reply));
     }

@@ -41,18 +41,18 @@ import org.junit.jupiter.api.Timeout;
 /// Tests of the transport against a router whose responses the test controls.
 @Timeout(60)
 class ExchangeTest {
-    private static final String ANSWERED_ALONE = "answered alone";
+    private static final String RESPONDED_ALONE = "answered alone";
 
     /// A router that records the requests of each call.
     private static final class SlowRouter extends DataGrpc.DataImplBase {
         final Queue<Call> calls = new ConcurrentLinkedQueue<>();
         volatile boolean older;
-        final AtomicInteger refused = new AtomicInteger();
+        final AtomicInteger rejected = new AtomicInteger();
 
         @Override
         public StreamObserver<ExchangeRequests> exchange(StreamObserver<ExchangeReplies> replies) {
             if (older) {
-                refused.incrementAndGet();
+                rejected.incrementAndGet();
                 return super.exchange(replies);
             }
             Call call = new Call(replies);
@@ -62,7 +62,7 @@ class ExchangeTest {
 
         @Override
         public void getItem(GetItemRequest request, StreamObserver<GetItemResponse> observer) {
-            observer.onNext(reply(ANSWERED_ALONE));
+            observer.onNext(reply(RESPONDED_ALONE));
             observer.onCompleted();
         }
 
@@ -109,9 +109,9 @@ class ExchangeTest {
         }
 
         /// Responds to each request with the name of its table.
-        synchronized void answer(List<ExchangeRequest> answered) {
+        synchronized void respond(List<ExchangeRequest> responded) {
             ExchangeReplies.Builder message = ExchangeReplies.newBuilder();
-            for (ExchangeRequest request : answered) {
+            for (ExchangeRequest request : responded) {
                 message.addReplies(
                         ExchangeReply.newBuilder()
                                 .setId(request.getId())
@@ -153,7 +153,7 @@ class ExchangeTest {
                 IntStream.range(0, 500).mapToObj(i -> get("table-" + i)).toList();
         Call call = router.call(0);
         List<ExchangeRequest> requests = new ArrayList<>(call.await(500));
-        call.answer(requests.reversed());
+        call.respond(requests.reversed());
         for (int i = 0; i < 500; i++) {
             assertThat(table(results.get(i))).isEqualTo("table-" + i);
         }
@@ -176,7 +176,7 @@ class ExchangeTest {
                                         .setId(requests.getFirst().getId())
                                         .setError(Errors.toWire(failure)))
                         .build());
-        call.answer(requests.subList(1, 2));
+        call.respond(requests.subList(1, 2));
         assertThat(Errors.fromStatus(failed(fails).status())).contains(failure);
         assertThat(table(succeeds)).isEqualTo("succeeds");
     }
@@ -191,7 +191,7 @@ class ExchangeTest {
         CallResult.Failed<GetItemResponse> failed = failed(late);
         assertThat(failed.status().getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
         assertThat(failed.sent()).isTrue();
-        call.answer(requests);
+        call.respond(requests);
         assertThat(table(other)).isEqualTo("other");
     }
 
@@ -202,7 +202,7 @@ class ExchangeTest {
         router.call(0).replies.onError(Status.UNAVAILABLE.asRuntimeException());
         assertThat(failed(lost).sent()).isTrue();
         var next = get("next");
-        router.call(1).answer(router.call(1).await(1));
+        router.call(1).respond(router.call(1).await(1));
         assertThat(table(next)).isEqualTo("next");
     }
 
@@ -222,10 +222,10 @@ class ExchangeTest {
         closing.sayClosing();
         await().until(() -> closing.halfClosed);
         var after = get("after");
-        router.call(1).answer(router.call(1).await(1));
+        router.call(1).respond(router.call(1).await(1));
         assertThat(table(after)).isEqualTo("after");
         assertThat(before).isNotDone();
-        closing.answer(requests);
+        closing.respond(requests);
         assertThat(table(before)).isEqualTo("before");
         assertThat(closing.requests).hasSize(1);
     }
@@ -233,9 +233,9 @@ class ExchangeTest {
     @Test
     void fallsBackToUnaryCallsForOlderRouter() {
         router.older = true;
-        assertThat(table(get("one"))).isEqualTo(ANSWERED_ALONE);
-        assertThat(table(get("two"))).isEqualTo(ANSWERED_ALONE);
-        assertThat(router.refused).hasValue(1);
+        assertThat(table(get("one"))).isEqualTo(RESPONDED_ALONE);
+        assertThat(table(get("two"))).isEqualTo(RESPONDED_ALONE);
+        assertThat(router.rejected).hasValue(1);
     }
 
     @Test
@@ -250,8 +250,8 @@ class ExchangeTest {
                                         RequestFailure.of(ErrorCode.UNSUPPORTED, "unknown type")));
         call.replies.onNext(ExchangeReplies.newBuilder().addReplies(unsupported).build());
 
-        assertThat(first.join()).isInstanceOf(CallResult.Answered.class);
-        assertThat(transact().join()).isInstanceOf(CallResult.Answered.class);
+        assertThat(first.join()).isInstanceOf(CallResult.Responded.class);
+        assertThat(transact().join()).isInstanceOf(CallResult.Responded.class);
         var _ = get("still multiplexed");
         assertThat(call.await(2).getLast().hasGetItem()).isTrue();
     }
@@ -266,12 +266,12 @@ class ExchangeTest {
     @Test
     void retriesExchangeOnUpgradedRouterAfterOneMinute() {
         router.older = true;
-        assertThat(table(get("before"))).isEqualTo(ANSWERED_ALONE);
+        assertThat(table(get("before"))).isEqualTo(RESPONDED_ALONE);
         router.older = false;
         passed.addAndGet(TimeUnit.SECONDS.toNanos(61));
         var after = get("after");
         Call call = router.call(0);
-        call.answer(call.await(1));
+        call.respond(call.await(1));
         assertThat(table(after)).isEqualTo("after");
     }
 
@@ -281,8 +281,8 @@ class ExchangeTest {
     void keepsOversizedRequestOutOfSharedCall() {
         var other = get("other");
         router.call(0).await(1);
-        assertThat(table(get("x".repeat(2 << 20)))).isEqualTo(ANSWERED_ALONE);
-        router.call(0).answer(router.call(0).await(1));
+        assertThat(table(get("x".repeat(2 << 20)))).isEqualTo(RESPONDED_ALONE);
+        router.call(0).respond(router.call(0).await(1));
         assertThat(table(other)).isEqualTo("other");
     }
 
@@ -324,8 +324,8 @@ class ExchangeTest {
     }
 
     private static String table(CompletableFuture<CallResult<GetItemResponse>> result) {
-        assertThat(result.join()).isInstanceOf(CallResult.Answered.class);
-        return ((CallResult.Answered<GetItemResponse>) result.join())
+        assertThat(result.join()).isInstanceOf(CallResult.Responded.class);
+        return ((CallResult.Responded<GetItemResponse>) result.join())
                 .reply()
                 .getInfo()
                 .getCapacityUnitsByTableMap()

@@ -33,7 +33,8 @@ public final class Fill {
                                     if (!(Errors.cause(thrown)
                                                     instanceof RequestFailedException failed)
                                             || !RetryRules.mayRetry(
-                                                    failed.failure(), RetryRules.Repeat.SAFE)) {
+                                                    failed.failure(),
+                                                    RetryRules.Idempotency.SAFE)) {
                                         return CompletableFuture.failedFuture(thrown);
                                     }
                                     strong = false;

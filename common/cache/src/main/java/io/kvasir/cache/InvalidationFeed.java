@@ -26,8 +26,8 @@ final class InvalidationFeed {
 
     /// @param generation increases whenever all results become invalid
     /// @param polledNanos when the last successful poll was sent
-    /// @param expirySeconds the nodes' time for TTL at that poll
-    record State(long generation, ItemOrder order, long polledNanos, long expirySeconds) {}
+    /// @param ttlSeconds the nodes' time for TTL at that poll
+    record State(long generation, ItemOrder order, long polledNanos, long ttlSeconds) {}
 
     private final ReplyCache cache;
     private final ReplyCache.Environment environment;
@@ -74,12 +74,7 @@ final class InvalidationFeed {
     synchronized void invalidateAll() {
         State known = state;
         if (known != null) {
-            state =
-                    new State(
-                            ++generation,
-                            known.order(),
-                            known.polledNanos(),
-                            known.expirySeconds());
+            state = new State(++generation, known.order(), known.polledNanos(), known.ttlSeconds());
         }
     }
 

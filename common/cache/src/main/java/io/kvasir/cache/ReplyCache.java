@@ -107,8 +107,7 @@ public final class ReplyCache implements AutoCloseable {
             return null;
         }
         long age = environment.nanoTime() - state.polledNanos();
-        if (age >= boundNanos
-                || entry.expiresAt() <= state.expirySeconds() + expiryMarginSeconds(age)) {
+        if (age >= boundNanos || entry.expiresAt() <= state.ttlSeconds() + ttlMarginSeconds(age)) {
             return null;
         }
         token.feed().use(boundNanos);
@@ -119,7 +118,7 @@ public final class ReplyCache implements AutoCloseable {
     }
 
     /// How far the nodes' time may have advanced since a poll; both values are rounded down.
-    private static long expiryMarginSeconds(long ageNanos) {
+    private static long ttlMarginSeconds(long ageNanos) {
         return TimeUnit.NANOSECONDS.toSeconds(ageNanos) + 2;
     }
 

@@ -2,10 +2,10 @@ package io.kvasir.cache;
 
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
-import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.ItemOrder;
 import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TtlStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -68,7 +68,7 @@ public final class Token {
     /// @param projected whether the request has a projection, which may omit the TTL attribute
     public long expiresAt(Stream<Item> items, int count, boolean projected) {
         Table table = order.table();
-        if (table.expiry() == ExpiryStatus.DISABLED || table.settings().returnsExpired()) {
+        if (table.expiry() == TtlStatus.DISABLED || table.settings().returnsExpired()) {
             return NEVER;
         }
         List<Item> all = items.toList();

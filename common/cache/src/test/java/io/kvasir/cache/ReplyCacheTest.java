@@ -13,12 +13,12 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Capacity;
-import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.ItemKeys;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableClass;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import io.kvasir.model.table.TtlStatus;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ExpressionCache;
 import io.kvasir.proto.v1.ListChangedRequest;
@@ -328,7 +328,7 @@ class ReplyCacheTest {
     }
 
     static Table withTtl() {
-        return TABLE.with(ExpiryStatus.ENABLED)
+        return TABLE.with(TtlStatus.ENABLED)
                 .with(
                         new TableSettings(
                                 Capacity.OnDemand.UNLIMITED,

@@ -149,13 +149,13 @@ public final class SelectRun {
             SelectCursor at,
             SelectReply.Builder reply,
             Caller caller) {
-        List<CompletableFuture<GetReply>> asked =
+        List<CompletableFuture<GetReply>> requested =
                 keys.stream().map(key -> items.get(key, caller)).toList();
         int done = 0;
-        while (done < asked.size() && !reply.isFull()) {
+        while (done < requested.size() && !reply.isFull()) {
             reply.add(
                     keys.get(done).key(),
-                    DataPlane.await(asked.get(done)),
+                    DataPlane.await(requested.get(done)),
                     plan.reads().get(at.read() + done).filter());
             done++;
         }

@@ -6,7 +6,7 @@ public sealed interface AppendResult {
     record Committed(LogPosition position, Outcome outcome) implements AppendResult {}
 
     /// The entry had no effect and never will.
-    record Refused(String reason) implements AppendResult {}
+    record Rejected(String reason) implements AppendResult {}
 
     /// Leadership was lost, or the wait timed out, with the entry in the local log. It may still be
     /// committed.

@@ -9,10 +9,10 @@ public interface ReplicationMetrics {
     default void appendEnded(GroupId group, AppendResult result, long nanos) {}
 
     /// A read barrier completed. Called once per call.
-    default void fenceEnded(GroupId group, FenceResult result, long nanos) {}
+    default void barrierEnded(GroupId group, ReadIndexResult result, long nanos) {}
 
     /// A confirmation round started for this many calls.
-    default void fenceRound(GroupId group, int calls) {}
+    default void barrierRound(GroupId group, int calls) {}
 
     /// One message carried the heartbeats of this many groups.
     default void heartbeatsSent(int groups) {}

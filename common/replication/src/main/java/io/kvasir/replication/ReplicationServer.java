@@ -6,7 +6,7 @@ import java.util.List;
 public interface ReplicationServer extends AutoCloseable {
     /// The number of additional groups that this process has memory for, excluding a reserve for
     /// groups that must be created.
-    int room();
+    int replicaCapacity();
 
     /// Starts a replica that has no local log yet.
     ///

@@ -241,13 +241,13 @@ final class Batches {
 
     private CompletableFuture<SequencedMap<TableName, Table>> tables(
             List<TableName> names, Deadline deadline) {
-        SequencedMap<TableName, CompletableFuture<Table>> asked = new LinkedHashMap<>();
-        names.forEach(
-                name -> asked.computeIfAbsent(name, absent -> catalog.serving(absent, deadline)));
-        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+        SequencedMap<TableName, CompletableFuture<Table>> requested = new LinkedHashMap<>();
+        names.forEach(name ->
+                requested.computeIfAbsent(name, absent -> catalog.serving(absent, deadline)));
+        return CompletableFuture.allOf(requested.values().toArray(CompletableFuture[]::new))
                 .thenApply(all -> {
                     SequencedMap<TableName, Table> tables = new LinkedHashMap<>();
-                    asked.forEach((name, table) -> tables.put(name, table.join()));
+                    requested.forEach((name, table) -> tables.put(name, table.join()));
                     return tables;
                 });
     }

@@ -102,19 +102,19 @@ final class RoutedBulkStorage implements BulkStorage {
         while (!waiting.isEmpty() || !inFlight.isEmpty()) {
             if (!waiting.isEmpty() && inFlight.size() < CUTS_IN_FLIGHT_MAX) {
                 Pending next = waiting.remove();
-                KeyRange held =
+                KeyRange owned =
                         execution
                                 .cache()
                                 .map()
                                 .at(next.range.start())
                                 .map(partition -> partition.range().intersection(next.range))
                                 .orElse(next.range);
-                from(held.end(), next.range)
+                from(owned.end(), next.range)
                         .ifPresent(rest -> waiting.add(new Pending(rest, next.first)));
                 inFlight.add(
                         new Sent(
-                                new Pending(held, next.first),
-                                new LeadingPartRun<>(execution, call, held, deadline).run()));
+                                new Pending(owned, next.first),
+                                new LeadingPartRun<>(execution, call, owned, deadline).run()));
                 continue;
             }
             Sent sent = inFlight.remove();

@@ -98,10 +98,10 @@ final class TableTransactions {
 
     private CompletableFuture<List<Table>> tables(
             List<io.kvasir.model.table.TableName> names, Deadline deadline) {
-        List<CompletableFuture<Table>> asked =
+        List<CompletableFuture<Table>> requested =
                 names.stream().map(name -> catalog.serving(name, deadline)).toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
+        return CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
+                .thenApply(all -> requested.stream().map(CompletableFuture::join).toList());
     }
 
     private static void requireCount(int count) {

@@ -49,7 +49,7 @@ class ControlPlaneCallsTest {
 
     @Test
     void retriesATemporaryRejection() {
-        leader.refuseOnce(ErrorCode.REJECTED);
+        leader.rejectOnce(ErrorCode.REJECTED);
 
         assertThat(described().name()).isEqualTo(name());
         assertThat(leader.describes()).isEqualTo(2);
@@ -58,13 +58,13 @@ class ControlPlaneCallsTest {
 
     @Test
     void doesNotRetryAFailedPrecondition() {
-        leader.refuseOnce(ErrorCode.PRECONDITION_FAILED);
+        leader.rejectOnce(ErrorCode.PRECONDITION_FAILED);
 
         assertThatThrownBy(this::described)
                 .isInstanceOfSatisfying(
                         RequestFailedException.class,
-                        refused ->
-                                assertThat(refused.code())
+                        rejected ->
+                                assertThat(rejected.code())
                                         .isEqualTo(ErrorCode.PRECONDITION_FAILED));
         assertThat(leader.describes() + other.describes()).isEqualTo(1);
     }

@@ -96,18 +96,19 @@ class IndexBarrierTest {
         Page page = DataPlane.await(read(ReadOptions.STRONG, 60_000));
 
         assertThat(page.items()).extracting(EncodedItem::item).containsExactly(SHOWN);
-        List<Long> asked =
+        List<Long> requested =
                 barriers().stream()
                         .filter(barrier ->
                                 cluster.map().partitions().stream()
-                                        .anyMatch(held ->
-                                                held.id().value() == barrier.getPartition().getId()
-                                                        && held.epoch().value()
+                                        .anyMatch(owners ->
+                                                owners.id().value()
+                                                                == barrier.getPartition().getId()
+                                                        && owners.epoch().value()
                                                                 == barrier.getPartition()
                                                                         .getEpoch()))
                         .map(barrier -> barrier.getPartition().getId())
                         .toList();
-        assertThat(asked).contains(1L, 2L, 3L);
+        assertThat(requested).contains(1L, 2L, 3L);
         assertThat(
                         Stream.of(1, 2, 3)
                                 .flatMap(number -> cluster.node(number).reads().stream())
@@ -154,7 +155,7 @@ class IndexBarrierTest {
         assertThat(barriers()).isEmpty();
     }
 
-    private Set<Long> partitionsAsked() {
+    private Set<Long> partitionsRequested() {
         return barriers().stream()
                 .map(barrier -> barrier.getPartition().getId())
                 .collect(Collectors.toSet());
@@ -172,7 +173,7 @@ class IndexBarrierTest {
         ReadOptions own = ReadOptions.EVENTUAL.withSession(session);
         assertThat(DataPlane.await(read(own, 60_000)).items()).hasSize(1);
 
-        assertThat(partitionsAsked()).containsExactly(2L);
+        assertThat(partitionsRequested()).containsExactly(2L);
     }
 
     @Test
@@ -185,7 +186,7 @@ class IndexBarrierTest {
         ReadOptions own = ReadOptions.EVENTUAL.withSession(session);
         assertThat(DataPlane.await(read(own, 60_000)).items()).hasSize(1);
 
-        assertThat(partitionsAsked()).containsExactlyInAnyOrder(1L, 2L);
+        assertThat(partitionsRequested()).containsExactlyInAnyOrder(1L, 2L);
         assertThat(cluster.node(1).fences().getLast().getPartition().getId()).isEqualTo(2);
     }
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MapWatchTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private FakeCluster cluster;
 
@@ -116,7 +116,7 @@ class MapWatchTest {
 
     @Test
     void aRestartedCoreServesFromItsMapFileWithoutAControlPlane() throws Exception {
-        Path file = folder.resolve("sub").resolve("map");
+        Path file = directory.resolve("sub").resolve("map");
         try (FakeControlPlane plane = new FakeControlPlane(cluster.update(8));
                 RoutingCore core = start(config(List.of(plane.address())).withMapFile(file))) {
             await().atMost(WAIT).until(() -> Files.exists(file));
@@ -126,9 +126,9 @@ class MapWatchTest {
             assertThat(core.map().version()).isEqualTo(8);
             DataPlane.await(core.data().put(put(item("a", 1, "x"), ""), within(5_000)));
         }
-        byte[] damaged = Files.readAllBytes(file);
-        damaged[damaged.length / 2] ^= 1;
-        Files.write(file, damaged);
+        byte[] corrupt = Files.readAllBytes(file);
+        corrupt[corrupt.length / 2] ^= 1;
+        Files.write(file, corrupt);
         try (RoutingCore core = start(config(List.of("127.0.0.1:1")).withMapFile(file))) {
             assertThat(core.notReady()).isPresent();
         }

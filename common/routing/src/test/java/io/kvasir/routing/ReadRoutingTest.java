@@ -114,7 +114,7 @@ class ReadRoutingTest {
             cluster.node(i)
                     .onRead(request ->
                             request.getConsistency() == Consistency.EVENTUAL
-                                    ? refused(ErrorCode.NOT_CAUGHT_UP)
+                                    ? rejected(ErrorCode.NOT_CAUGHT_UP)
                                     : null);
         }
         assertThat(get(ReadOptions.EVENTUAL).item()).isPresent();
@@ -125,7 +125,7 @@ class ReadRoutingTest {
     @Test
     void skipsANodeThatLostItsReplica() {
         forgetWrites();
-        cluster.node(2).onRead(request -> refused(ErrorCode.WRONG_PARTITION));
+        cluster.node(2).onRead(request -> rejected(ErrorCode.WRONG_PARTITION));
         for (int i = 0; i < 30; i++) {
             assertThat(get(ReadOptions.EVENTUAL).item()).isPresent();
         }
@@ -150,7 +150,7 @@ class ReadRoutingTest {
 
     @Test
     void aThrottledReadIsNotRetriedHere() {
-        cluster.node(1).onRead(request -> refused(ErrorCode.THROTTLED));
+        cluster.node(1).onRead(request -> rejected(ErrorCode.THROTTLED));
         assertThat(failure(core.data().get(request(ReadOptions.STRONG), within(5_000))).code())
                 .isEqualTo(ErrorCode.THROTTLED);
         assertThat(reads()).hasSize(1);
@@ -182,7 +182,7 @@ class ReadRoutingTest {
             cluster.node(i)
                     .onRead(request ->
                             request.getPartition().getId() == 2
-                                    ? refused(ErrorCode.THROTTLED)
+                                    ? rejected(ErrorCode.THROTTLED)
                                     : null);
         }
         BatchGetReply part =
@@ -242,7 +242,7 @@ class ReadRoutingTest {
                 .toList();
     }
 
-    private static ReadResponse refused(ErrorCode code) {
+    private static ReadResponse rejected(ErrorCode code) {
         return ReadResponse.newBuilder()
                 .setError(StorageError.newBuilder().setCode(code.number()))
                 .build();

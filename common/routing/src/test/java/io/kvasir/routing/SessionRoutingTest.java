@@ -101,9 +101,9 @@ class SessionRoutingTest {
 
     @Test
     void seesItsWriteAfterALaggingNodeHasSetTheMapBack() {
-        Partition absorbed = mergeUnnoticed();
+        Partition merged = mergeUnnoticed();
         reader.cache().update(cluster.update(3));
-        assertThat(reader.cache().correct(List.of(absorbed))).isTrue();
+        assertThat(reader.cache().correct(List.of(merged))).isTrue();
         assertThat(read(Read.GET, write())).containsExactly(WRITTEN);
     }
 

@@ -346,7 +346,7 @@ class WriteRoutingTest {
     }
 
     @Test
-    void brokenSharedCallLeavesOnlyUnansweredWritesUnknown() {
+    void brokenSharedCallLeavesOnlyPendingWritesUnknown() {
         cluster.node(1)
                 .afterWrite(request ->
                         request.getPartition().getId() == 2

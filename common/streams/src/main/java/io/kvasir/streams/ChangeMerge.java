@@ -72,19 +72,19 @@ public final class ChangeMerge {
     /// Adds the responses to `next` from all partitions that hold the shard's keys.
     ///
     /// @throws RequestFailedException TRIMMED, if the next changes may be gone
-    public void take(List<ReadChangesResponse> answers) {
+    public void take(List<ReadChangesResponse> responses) {
         long trimmedTo = 0;
-        for (ReadChangesResponse answer : answers) {
-            closed = later(closed, answer.getShard().getClosed());
-            trimmedTo = later(trimmedTo, answer.getTrimmedTo());
+        for (ReadChangesResponse response : responses) {
+            closed = later(closed, response.getShard().getClosed());
+            trimmedTo = later(trimmedTo, response.getTrimmedTo());
         }
         if (isPastEnd()) {
             finished = END;
             return;
         }
         rejectTrimmed(trimmedTo);
-        Place complete = answers.stream().map(Place::complete).min(Place.ORDER).orElseThrow();
-        if (merge(answers, trimmedTo, complete)) {
+        Place complete = responses.stream().map(Place::complete).min(Place.ORDER).orElseThrow();
+        if (merge(responses, trimmedTo, complete)) {
             finished = new ChangePage(changes, Optional.of(changes.getLast().position()));
         } else if (complete.key() == null) {
             finished = new ChangePage(changes, behind(complete.version()));
@@ -111,9 +111,9 @@ public final class ChangeMerge {
     /// Merges changes up to `complete`.
     ///
     /// @return whether the page is full
-    private boolean merge(List<ReadChangesResponse> answers, long trimmedTo, Place complete) {
+    private boolean merge(List<ReadChangesResponse> responses, long trimmedTo, Place complete) {
         PriorityQueue<Cursor> cursors = new PriorityQueue<>(Cursor.ORDER);
-        answers.forEach(answer -> Cursor.add(cursors, answer, 0));
+        responses.forEach(response -> Cursor.add(cursors, response, 0));
         for (Cursor next = cursors.poll(); next != null; next = cursors.poll()) {
             Place place = next.place();
             if (Place.ORDER.compare(place, complete) > 0) {
@@ -124,7 +124,7 @@ public final class ChangeMerge {
             if (!repeated && take(next.change(), trimmedTo)) {
                 return true;
             }
-            Cursor.add(cursors, next.answer(), next.index() + 1);
+            Cursor.add(cursors, next.response(), next.index() + 1);
         }
         return false;
     }
@@ -196,10 +196,10 @@ public final class ChangeMerge {
                         .thenComparing(Place::key, Comparator.nullsLast(Comparator.naturalOrder()));
 
         /// The position up to which a response is complete.
-        static Place complete(ReadChangesResponse answer) {
-            return answer.getMore()
-                    ? of(answer.getChanges(answer.getChangesCount() - 1))
-                    : new Place(answer.getCompleteTo(), null);
+        static Place complete(ReadChangesResponse response) {
+            return response.getMore()
+                    ? of(response.getChanges(response.getChangesCount() - 1))
+                    : new Place(response.getCompleteTo(), null);
         }
 
         static Place of(io.kvasir.proto.internal.v1.Change change) {
@@ -208,17 +208,17 @@ public final class ChangeMerge {
     }
 
     /// The next change of a response.
-    private record Cursor(ReadChangesResponse answer, int index, Place place) {
+    private record Cursor(ReadChangesResponse response, int index, Place place) {
         static final Comparator<Cursor> ORDER = Comparator.comparing(Cursor::place, Place.ORDER);
 
-        static void add(PriorityQueue<Cursor> cursors, ReadChangesResponse answer, int index) {
-            if (index < answer.getChangesCount()) {
-                cursors.add(new Cursor(answer, index, Place.of(answer.getChanges(index))));
+        static void add(PriorityQueue<Cursor> cursors, ReadChangesResponse response, int index) {
+            if (index < response.getChangesCount()) {
+                cursors.add(new Cursor(response, index, Place.of(response.getChanges(index))));
             }
         }
 
         io.kvasir.proto.internal.v1.Change change() {
-            return answer.getChanges(index);
+            return response.getChanges(index);
         }
     }
 }

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 /// A `ChangeStreams` that reads from the partitions that hold each shard's keys.
 final class RoutedChangeStreams implements ChangeStreams {
     /// A tenth of the caller's time is reserved for returning an empty page.
-    private static final int ANSWERING_ONE_IN = 10;
+    private static final int PROBE_ONE_IN = 10;
 
     private final StreamCalls calls;
     private final Tails tails;
@@ -107,15 +107,15 @@ final class RoutedChangeStreams implements ChangeStreams {
             next.setWaitMs(waitMillis(request, deadline));
         }
         return calls.changes(request.shard().range(), next.build(), deadline)
-                .thenCompose(answers -> {
-                    page.take(answers);
+                .thenCompose(responses -> {
+                    page.take(responses);
                     return page(request, page, deadline);
                 });
     }
 
     private static int waitMillis(ReadChanges request, Deadline deadline) {
         long left = deadline.timeRemaining(TimeUnit.MILLISECONDS);
-        long wait = Math.min(request.maxWait().toMillis(), left - left / ANSWERING_ONE_IN);
+        long wait = Math.min(request.maxWait().toMillis(), left - left / PROBE_ONE_IN);
         return Math.clamp(wait, 0, Integer.MAX_VALUE);
     }
 }

@@ -21,13 +21,13 @@ public final class Shards {
 
     /// Returns each shard once, parents first, with the position at which changes after the listing
     /// begin. If two partitions disagree, the shard is closed: one of them is out of date.
-    public static SequencedMap<Shard, Position> join(List<ListShardsResponse> answers) {
+    public static SequencedMap<Shard, Position> join(List<ListShardsResponse> responses) {
         TreeMap<String, Shard> shards = new TreeMap<>();
         TreeMap<String, Long> versions = new TreeMap<>();
-        for (ListShardsResponse answer : answers) {
-            for (var wire : answer.getShardsList()) {
+        for (ListShardsResponse response : responses) {
+            for (var wire : response.getShardsList()) {
                 shards.merge(wire.getId(), of(wire), Shards::later);
-                versions.merge(wire.getId(), answer.getVersion(), Shards::later);
+                versions.merge(wire.getId(), response.getVersion(), Shards::later);
             }
         }
         List<Shard> ordered = new ArrayList<>(shards.values());

@@ -45,7 +45,7 @@ final class Tail {
     /// The position of the next change; null at the end of a closed shard.
     private @Nullable Position end;
 
-    private boolean asking;
+    private boolean requesting;
     private boolean over;
     private long usedNanos;
 
@@ -143,7 +143,7 @@ final class Tail {
                         .completeOnTimeout(Optional.empty(), waitNanos, TimeUnit.NANOSECONDS)
                         .whenComplete((page, failure) -> leave(reader))
                         .thenApply(page -> page.orElseGet(() -> nothing(request)));
-        ask();
+        request();
         return result;
     }
 
@@ -161,17 +161,17 @@ final class Tail {
         waiting.remove(reader);
     }
 
-    private void askNext() {
+    private void requestNext() {
         synchronized (this) {
-            asking = false;
+            requesting = false;
         }
-        ask();
+        request();
     }
 
-    private void ask() {
+    private void request() {
         Position after;
         synchronized (this) {
-            if (asking || over) {
+            if (requesting || over) {
                 return;
             }
             boolean idle = waiting.isEmpty() && nanoTime.getAsLong() - usedNanos > UNUSED_NANOS_MAX;
@@ -179,7 +179,7 @@ final class Tail {
                 over = true;
                 after = null;
             } else {
-                asking = true;
+                requesting = true;
                 after = end;
             }
         }
@@ -208,9 +208,9 @@ final class Tail {
                             if (early) {
                                 // Avoid a busy loop if the node does not wait.
                                 CompletableFuture.delayedExecutor(EARLY_NANOS, TimeUnit.NANOSECONDS)
-                                        .execute(this::askNext);
+                                        .execute(this::requestNext);
                             } else {
-                                askNext();
+                                requestNext();
                             }
                         });
     }

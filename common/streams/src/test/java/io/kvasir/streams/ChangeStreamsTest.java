@@ -202,14 +202,14 @@ class ChangeStreamsTest {
     void shardOpenedAfterTheTrimPointRejectsNoPosition() {
         Shard child = new Shard("child", Optional.of("parent"), KeyRange.ALL, 20, 0);
         ReadChanges early = new ReadChanges(TABLE, STREAM, child, new Position(5, 1), 10, 1024);
-        ReadChangesResponse.Builder answer = ReadChangesResponse.newBuilder().setCompleteTo(30);
+        ReadChangesResponse.Builder response = ReadChangesResponse.newBuilder().setCompleteTo(30);
 
         ChangeMerge complete = new ChangeMerge(early);
-        complete.take(List.of(answer.setTrimmedTo(21).build()));
+        complete.take(List.of(response.setTrimmedTo(21).build()));
 
         assertThat(complete.finished()).isPresent();
-        assertThatThrownBy(
-                        () -> new ChangeMerge(early).take(List.of(answer.setTrimmedTo(22).build())))
+        assertThatThrownBy(() ->
+                        new ChangeMerge(early).take(List.of(response.setTrimmedTo(22).build())))
                 .isInstanceOf(RequestFailedException.class);
     }
 
@@ -243,7 +243,7 @@ class ChangeStreamsTest {
                 waiting.add(request(shard, each, 10, 8_000));
             }
             await(() -> cluster.stream().waiting() == 1);
-            int asked = cluster.stream().reads();
+            int requested = cluster.stream().reads();
             change("b" + round, 1);
             for (int i = 0; i < after.length; i++) {
                 ChangePage page = DataPlane.await(waiting.get(i));
@@ -251,7 +251,7 @@ class ChangeStreamsTest {
                 after[i] = page.next().orElseThrow();
             }
             if (round > 0) {
-                assertThat(cluster.stream().reads() - asked).isLessThan(5);
+                assertThat(cluster.stream().reads() - requested).isLessThan(5);
             }
         }
     }

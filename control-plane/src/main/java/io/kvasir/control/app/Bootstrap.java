@@ -73,8 +73,8 @@ final class Bootstrap {
                             + "rebuilt from the others");
         }
         for (int pauses = 0; ; pauses++) {
-            Map<String, IdentifyResponse> answers = ask();
-            Optional<List<Member>> members = members(answers);
+            Map<String, IdentifyResponse> responses = query();
+            Optional<List<Member>> members = members(responses);
             if (members.isPresent()) {
                 service.formedWith(members.get());
                 ReplicatedLog log =
@@ -87,7 +87,7 @@ final class Bootstrap {
             if (pauses % PAUSES_BETWEEN_MESSAGES == 0) {
                 LOG.info(
                         "Waiting for all control planes before forming the Raft group: {} of {} are up",
-                        answers.size() + 1,
+                        responses.size() + 1,
                         peers.size());
             }
             if (stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -102,37 +102,37 @@ final class Bootstrap {
         stopped.countDown();
     }
 
-    private Map<String, IdentifyResponse> ask() {
-        Map<String, IdentifyResponse> answers = new TreeMap<>();
+    private Map<String, IdentifyResponse> query() {
+        Map<String, IdentifyResponse> responses = new TreeMap<>();
         for (Peer peer : peers) {
             if (!peer.id().equals(self.node().value())) {
-                client.identify(peer).ifPresent(answer -> answers.put(peer.id(), answer));
+                client.identify(peer).ifPresent(response -> responses.put(peer.id(), response));
             }
         }
-        return answers;
+        return responses;
     }
 
     /// The initial members, or an empty list if the leader must add this member; absent if not
     /// known yet.
-    private Optional<List<Member>> members(Map<String, IdentifyResponse> answers) {
-        for (IdentifyResponse answer : answers.values()) {
-            if (!answer.getMembersList().isEmpty()) {
+    private Optional<List<Member>> members(Map<String, IdentifyResponse> responses) {
+        for (IdentifyResponse response : responses.values()) {
+            if (!response.getMembersList().isEmpty()) {
                 List<ReplicaId> group =
-                        answer.getMembersList().stream().map(ReplicaId::parse).toList();
+                        response.getMembersList().stream().map(ReplicaId::parse).toList();
                 return Optional.of(group.contains(self) ? withAddresses(group) : List.of());
             }
         }
-        if (answers.size() < peers.size() - 1) {
+        if (responses.size() < peers.size() - 1) {
             return Optional.empty();
         }
         List<ReplicaId> all = new ArrayList<>();
         for (Peer peer : peers) {
-            IdentifyResponse answer = answers.get(peer.id());
+            IdentifyResponse response = responses.get(peer.id());
             all.add(
-                    answer == null
+                    response == null
                             ? self
                             : new ReplicaId(
-                                    new NodeId(peer.id()), new StorageId(answer.getStorageId())));
+                                    new NodeId(peer.id()), new StorageId(response.getStorageId())));
         }
         return Optional.of(withAddresses(all));
     }

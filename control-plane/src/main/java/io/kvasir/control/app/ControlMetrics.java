@@ -1,6 +1,6 @@
 package io.kvasir.control.app;
 
-import io.kvasir.control.capacity.NodesWanted;
+import io.kvasir.control.capacity.DesiredNodeCount;
 import io.kvasir.control.health.NodeCapacity;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.health.NodeReport;
@@ -83,7 +83,7 @@ final class ControlMetrics {
                         .flatMap(node -> snapshot.observed().report(node.id()).stream())
                         .map(NodeReport::capacity)
                         .toList();
-        return cluster.isLeading() ? NodesWanted.of(nodes, replicationFactor) : 0;
+        return cluster.isLeading() ? DesiredNodeCount.of(nodes, replicationFactor) : 0;
     }
 
     private static void plan(MeterRegistry meters, Reconciler reconciler) {

@@ -140,7 +140,7 @@ public final class ControlPlane implements AutoCloseable {
                                 tls.credentials()));
         ControlStateMachine stateMachine =
                 closing.add(ControlStateMachine.open(config.data(), client));
-        ownAddress(config).ifPresent(own -> own.requireKnown(raftFolder(config), self));
+        ownAddress(config).ifPresent(own -> own.requireKnown(raftDirectory(config), self));
         RatisReplicationServer replication =
                 closing.add(
                         new RatisReplicationServer(
@@ -183,7 +183,7 @@ public final class ControlPlane implements AutoCloseable {
 
     private static RatisConfig raftConfig(
             ControlPlaneConfig config, ReplicaId self, ServerTls tls) {
-        return RatisConfig.of(self, config.host(), config.raftPort(), raftFolder(config))
+        return RatisConfig.of(self, config.host(), config.raftPort(), raftDirectory(config))
                 .withElectionTimeouts(config.electionTimeoutMin(), config.electionTimeoutMax())
                 .withTls(raftTls(tls));
     }
@@ -200,7 +200,7 @@ public final class ControlPlane implements AutoCloseable {
                                 tls.raft()::rejected));
     }
 
-    private static Path raftFolder(ControlPlaneConfig config) {
+    private static Path raftDirectory(ControlPlaneConfig config) {
         return config.data().resolve("raft");
     }
 
@@ -407,11 +407,12 @@ public final class ControlPlane implements AutoCloseable {
                         parts.log(),
                         parts.client(),
                         parts.cluster(),
-                        (peer, answer) -> {
+                        (peer, response) -> {
                             parts.tlsReports()
-                                    .recordControlPlane(peer, answer.map(IdentifyResponse::getTls));
+                                    .recordControlPlane(
+                                            peer, response.map(IdentifyResponse::getTls));
                             parts.servers()
-                                    .recordPeer(peer, answer.map(IdentifyResponse::getServer));
+                                    .recordPeer(peer, response.map(IdentifyResponse::getServer));
                         }));
     }
 

@@ -2,9 +2,9 @@ package io.kvasir.control.app;
 
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import java.util.LinkedHashMap;
@@ -33,16 +33,16 @@ final class DeferredLog implements ReplicatedLog {
     public CompletableFuture<AppendResult> append(byte[] entry) {
         ReplicatedLog formed = log;
         return formed == null
-                ? CompletableFuture.completedFuture(new AppendResult.Refused(NOT_YET))
+                ? CompletableFuture.completedFuture(new AppendResult.Rejected(NOT_YET))
                 : formed.append(entry);
     }
 
     @Override
-    public CompletableFuture<FenceResult> readFence() {
+    public CompletableFuture<ReadIndexResult> readBarrier() {
         ReplicatedLog formed = log;
         return formed == null
-                ? CompletableFuture.completedFuture(new FenceResult.Failed(NOT_YET))
-                : formed.readFence();
+                ? CompletableFuture.completedFuture(new ReadIndexResult.Failed(NOT_YET))
+                : formed.readBarrier();
     }
 
     @Override

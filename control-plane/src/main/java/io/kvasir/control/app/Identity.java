@@ -16,7 +16,7 @@ final class Identity {
 
     static StorageId of(Path data, RandomGenerator random) throws IOException {
         Files.createDirectories(data);
-        DurableFiles.syncFolder(data);
+        DurableFiles.syncDirectory(data);
         Path file = data.resolve("identity");
         if (!Files.exists(file)) {
             String id = HexFormat.of().toHexDigits(random.nextLong()) + "\n";

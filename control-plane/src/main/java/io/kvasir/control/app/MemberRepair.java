@@ -39,7 +39,7 @@ final class MemberRepair implements AutoCloseable {
     private final PeerClient client;
     private final LiveCluster cluster;
     private final BiConsumer<String, Optional<IdentifyResponse>> listener;
-    private final Set<String> refused = new HashSet<>();
+    private final Set<String> rejected = new HashSet<>();
     private final Thread thread = Thread.ofVirtual().name("control-members").unstarted(this::run);
 
     private MemberRepair(
@@ -92,14 +92,14 @@ final class MemberRepair implements AutoCloseable {
                 levels.put(self, Optional.of(Level.OF_BUILD));
                 continue;
             }
-            Optional<IdentifyResponse> answer = client.identify(peer);
-            listener.accept(peer.id(), answer);
-            levels.put(peer.id(), answer.map(known -> Level.ofWire(known.getLevel())));
-            if (answer.isEmpty() || isIncompatible(peer, answer.get())) {
+            Optional<IdentifyResponse> response = client.identify(peer);
+            listener.accept(peer.id(), response);
+            levels.put(peer.id(), response.map(known -> Level.ofWire(known.getLevel())));
+            if (response.isEmpty() || isIncompatible(peer, response.get())) {
                 continue;
             }
             List<Member> members = log.status().members();
-            Optional<List<Member>> wanted = wanted(members, peer, answer.get());
+            Optional<List<Member>> wanted = wanted(members, peer, response.get());
             if (wanted.isPresent()) {
                 LOG.info("Changing control plane members from {} to {}", members, wanted.get());
                 change(wanted.get());
@@ -110,43 +110,44 @@ final class MemberRepair implements AutoCloseable {
 
     /// Whether the peer must not join: it belongs to another cluster, or its build does not support
     /// this cluster's level.
-    private boolean isIncompatible(Peer peer, IdentifyResponse answer) {
+    private boolean isIncompatible(Peer peer, IdentifyResponse response) {
         ClusterState state = cluster.snapshot().state();
         Optional<ClusterId> own = state.id();
         boolean isOfOther =
                 own.isPresent()
-                        && answer.getCluster() != 0
-                        && answer.getCluster() != own.get().value();
-        boolean isTooOld = !Level.ofWire(answer.getLevel()).has(state.level());
-        if ((isOfOther || isTooOld) && refused.add(peer.id())) {
+                        && response.getCluster() != 0
+                        && response.getCluster() != own.get().value();
+        boolean isTooOld = !Level.ofWire(response.getLevel()).has(state.level());
+        if ((isOfOther || isTooOld) && rejected.add(peer.id())) {
             LOG.error(
                     "Not adding control plane {} at {} to the group: {}",
                     peer.id(),
                     peer.grpcAddress(),
                     isOfOther
                             ? "it belongs to cluster "
-                                    + new ClusterId(answer.getCluster())
+                                    + new ClusterId(response.getCluster())
                                     + ", but this is cluster "
                                     + own.get()
                             : "its build supports only cluster level "
-                                    + Level.ofWire(answer.getLevel())
+                                    + Level.ofWire(response.getLevel())
                                     + ", but the cluster is at level "
                                     + state.level());
         }
         if (!isOfOther && !isTooOld) {
-            refused.remove(peer.id());
+            rejected.remove(peer.id());
         }
         return isOfOther || isTooOld;
     }
 
     /// The next configuration on the way to one with the peer's current identity; empty if no
     /// change is needed or too little is known.
-    static Optional<List<Member>> wanted(List<Member> members, Peer peer, IdentifyResponse answer) {
-        if (members.isEmpty() || !answer.getRunning()) {
+    static Optional<List<Member>> wanted(
+            List<Member> members, Peer peer, IdentifyResponse response) {
+        if (members.isEmpty() || !response.getRunning()) {
             return Optional.empty();
         }
         NodeId node = new NodeId(peer.id());
-        ReplicaId present = new ReplicaId(node, new StorageId(answer.getStorageId()));
+        ReplicaId present = new ReplicaId(node, new StorageId(response.getStorageId()));
         List<Member> others = new ArrayList<>();
         boolean isMember = false;
         for (Member member : members) {

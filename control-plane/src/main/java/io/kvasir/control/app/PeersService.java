@@ -74,7 +74,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
             return;
         }
         List<Member> known = log.status().members();
-        IdentifyResponse.Builder answer =
+        IdentifyResponse.Builder response =
                 IdentifyResponse.newBuilder()
                         .setId(self.node().value())
                         .setStorageId(self.storage().value())
@@ -84,9 +84,9 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
                         .setLevel(Level.OF_BUILD.value())
                         .setCluster(stateMachine.state().id().map(ClusterId::value).orElse(0L));
         for (Member member : known.isEmpty() ? initialMembers : known) {
-            answer.addMembers(member.replica().toString());
+            response.addMembers(member.replica().toString());
         }
-        reply.onNext(answer.build());
+        reply.onNext(response.build());
         reply.onCompleted();
     }
 
@@ -114,11 +114,11 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
 
     @Override
     public void showConsole(ShowConsoleRequest request, StreamObserver<ShowConsoleResponse> reply) {
-        ApiResponse answer = console.answerPeer(request.getDocument(), request.getQueryMap());
+        ApiResponse response = console.servePeer(request.getDocument(), request.getQueryMap());
         reply.onNext(
                 ShowConsoleResponse.newBuilder()
-                        .setStatus(answer.status())
-                        .setJson(UnsafeByteOperations.unsafeWrap(answer.json().array()))
+                        .setStatus(response.status())
+                        .setJson(UnsafeByteOperations.unsafeWrap(response.json().array()))
                         .build());
         reply.onCompleted();
     }

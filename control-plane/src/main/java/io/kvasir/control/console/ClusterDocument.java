@@ -41,7 +41,7 @@ record ClusterDocument(
     /// @param self the member that serves the document
     record Members(String self, Optional<String> leader, List<String> all) {}
 
-    private record Shown(Node node, NodeHealth health, Figures figures, long silentMillis) {}
+    private record NodeRow(Node node, NodeHealth health, Figures figures, long silentMillis) {}
 
     private record Figures(
             int replicas,
@@ -90,14 +90,14 @@ record ClusterDocument(
     }
 
     private JsonObject nodes() {
-        List<Shown> nodes = new ArrayList<>();
+        List<NodeRow> nodes = new ArrayList<>();
         int alive = 0;
         for (Node node : snapshot.state().nodes().values()) {
             NodeHealth health = snapshot.health(node.id());
             alive += health == NodeHealth.ALIVE ? 1 : 0;
             Optional<NodeReport> report = snapshot.observed().report(node.id());
             nodes.add(
-                    new Shown(
+                    new NodeRow(
                             node,
                             health,
                             report.map(Figures::of)
@@ -110,7 +110,7 @@ record ClusterDocument(
         if (nodes.size() > NODES_SHOWN_MAX) {
             // Unhealthy nodes come first.
             nodes.sort(
-                    Comparator.comparing((Shown each) -> each.health() == NodeHealth.ALIVE)
+                    Comparator.comparing((NodeRow each) -> each.health() == NodeHealth.ALIVE)
                             .thenComparingLong(each -> -each.figures().stored()));
         }
         return Json.object()
@@ -123,7 +123,7 @@ record ClusterDocument(
         return Duration.ofNanos(snapshot.nowNanos() - report.atNanos()).toMillis();
     }
 
-    private Json json(Shown each) {
+    private Json json(NodeRow each) {
         Figures figures = each.figures();
         NodeCapacity capacity = figures.capacity();
         boolean hasCpuLoad = each.health() == NodeHealth.ALIVE && capacity.cpuLoad().isPresent();

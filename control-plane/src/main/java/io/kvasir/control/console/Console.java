@@ -54,7 +54,7 @@ public final class Console implements Page.Source {
     /// A client that forwards a request to the leader.
     @FunctionalInterface
     public interface Peers {
-        ApiResponse ask(String leader, String document, Map<String, String> query);
+        ApiResponse query(String leader, String document, Map<String, String> query);
     }
 
     private final LeaderGate gate;
@@ -128,7 +128,7 @@ public final class Console implements Page.Source {
                             Json.array(routers.reports(), each -> Json.raw(ProtoJson.print(each)));
                     default -> null;
                 };
-        return local == null ? answer(name, query) : new ApiResponse(200, local.bytes());
+        return local == null ? respond(name, query) : new ApiResponse(200, local.bytes());
     }
 
     private Json session(Page.Request request) {
@@ -138,12 +138,12 @@ public final class Console implements Page.Source {
                 .put("dataDenial", access.denial(request).orElse(""));
     }
 
-    private ApiResponse answer(String name, Map<String, String> query) {
+    private ApiResponse respond(String name, Map<String, String> query) {
         if (gate.isLeading()) {
             return documents.get(name, query);
         }
         Optional<String> leader = gate.leader();
-        return leader.isPresent() ? peers.ask(leader.get(), name, query) : withoutLeader();
+        return leader.isPresent() ? peers.query(leader.get(), name, query) : withoutLeader();
     }
 
     private static ApiResponse withoutLeader() {
@@ -154,7 +154,7 @@ public final class Console implements Page.Source {
     }
 
     /// Serves a request forwarded by a control plane that believes this one is the leader.
-    public ApiResponse answerPeer(String name, Map<String, String> query) {
+    public ApiResponse servePeer(String name, Map<String, String> query) {
         return gate.isLeading()
                 ? documents.get(name, query)
                 : ApiResponse.failed(503, "the control plane is electing a leader");

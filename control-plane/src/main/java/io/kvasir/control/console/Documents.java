@@ -38,7 +38,7 @@ public final class Documents {
     private final LongSupplier nanoClock;
     private final SequencedMap<CacheKey, CacheEntry> kept = new LinkedHashMap<>();
 
-    private record CacheKey(String document, Query question) {}
+    private record CacheKey(String document, Query query) {}
 
     private record CacheEntry(Bytes json, long untilNanos) {}
 
@@ -64,15 +64,15 @@ public final class Documents {
 
     /// @param document the path below `/console/api/`
     public ApiResponse get(String document, Map<String, String> query) {
-        Query question;
+        Query termQuery;
         try {
-            question = question(query);
+            termQuery = query(query);
         } catch (IllegalArgumentException wrong) {
             return ApiResponse.failed(400, String.valueOf(wrong.getMessage()));
         }
         return switch (document) {
             case "cluster", "heat", "partitions" ->
-                    new ApiResponse(200, cached(new CacheKey(document, question)));
+                    new ApiResponse(200, cached(new CacheKey(document, termQuery)));
             case "table" -> table(query.getOrDefault("name", ""));
             default -> ApiResponse.failed(404, "there is no document '" + document + "'");
         };
@@ -92,7 +92,7 @@ public final class Documents {
         return new TablesDocument(snapshot, cluster.consumed().at(snapshot.nowNanos()));
     }
 
-    private static Query question(Map<String, String> query) {
+    private static Query query(Map<String, String> query) {
         String order = query.getOrDefault("order", "heat");
         String limit = query.getOrDefault("limit", Integer.toString(PARTITIONS_DEFAULT));
         String id = query.getOrDefault("id", "p0");
@@ -116,33 +116,33 @@ public final class Documents {
         return new Query(known.get(), Integer.parseInt(limit), only);
     }
 
-    private synchronized Bytes cached(CacheKey asked) {
+    private synchronized Bytes cached(CacheKey requested) {
         long begun = nanoClock.getAsLong();
-        CacheEntry known = kept.get(asked);
+        CacheEntry known = kept.get(requested);
         if (known != null && known.untilNanos() - begun > 0) {
             return known.json();
         }
-        Bytes json = build(asked).bytes();
+        Bytes json = build(requested).bytes();
         long now = nanoClock.getAsLong();
         long rest = Math.max(FRESH_NANOS, (now - begun) * PAUSE_FACTOR);
-        kept.remove(asked);
-        kept.put(asked, new CacheEntry(json, now + rest));
+        kept.remove(requested);
+        kept.put(requested, new CacheEntry(json, now + rest));
         if (kept.size() > KEPT_MAX) {
             kept.pollFirstEntry();
         }
         return json;
     }
 
-    private Json build(CacheKey asked) {
+    private Json build(CacheKey requested) {
         ClusterSnapshot snapshot = cluster.snapshot();
-        return switch (asked.document()) {
+        return switch (requested.document()) {
             case "heat" -> new HeatDocument(snapshot.state(), heat.history().columns()).json();
             case "partitions" ->
                     new PartitionsDocument(
                                     snapshot,
                                     reconciler.limits(),
                                     reconciler.lastPlan(),
-                                    asked.question())
+                                    requested.query())
                             .json();
             default ->
                     new ClusterDocument(

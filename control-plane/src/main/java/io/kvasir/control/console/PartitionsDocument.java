@@ -6,7 +6,7 @@ import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
-import io.kvasir.control.placement.reason.WhyNot;
+import io.kvasir.control.placement.reason.PlanExplainer;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyRange;
@@ -22,7 +22,7 @@ import java.util.Optional;
 /// The partitions document: the busiest, largest or first partitions, or a single partition with
 /// the planner's full explanation.
 record PartitionsDocument(
-        ClusterSnapshot snapshot, PlacementLimits limits, Plan plan, Query question) {
+        ClusterSnapshot snapshot, PlacementLimits limits, Plan plan, Query query) {
     private static final int TABLES_NAMED_MAX = 3;
 
     /// @param only a single partition's id; 0 lists partitions in the given order
@@ -35,7 +35,7 @@ record PartitionsDocument(
         KEY
     }
 
-    private record Shown(PartitionEntry entry, ReplicaLoad load, long bytes) {}
+    private record PartitionRow(PartitionEntry entry, ReplicaLoad load, long bytes) {}
 
     Json json() {
         TablesByKey tables = new TablesByKey(snapshot.state());
@@ -44,50 +44,52 @@ record PartitionsDocument(
                 .put("partitions", Json.array(chosen(), each -> json(each, tables)));
     }
 
-    private List<Shown> chosen() {
-        if (question.only() != 0) {
+    private List<PartitionRow> chosen() {
+        if (query.only() != 0) {
             return snapshot
                     .state()
-                    .partition(new PartitionId(question.only()))
+                    .partition(new PartitionId(query.only()))
                     .map(this::shown)
                     .stream()
                     .toList();
         }
-        List<Shown> all = new ArrayList<>();
+        List<PartitionRow> all = new ArrayList<>();
         for (PartitionEntry entry : snapshot.state().overlapping(KeyRange.ALL)) {
-            if (question.order() == Order.KEY && all.size() == question.limit()) {
+            if (query.order() == Order.KEY && all.size() == query.limit()) {
                 break;
             }
             all.add(shown(entry));
         }
-        switch (question.order()) {
-            case HEAT -> all.sort(Comparator.comparingDouble((Shown each) -> -units(each.load())));
-            case SIZE -> all.sort(Comparator.comparingLong((Shown each) -> -each.bytes()));
+        switch (query.order()) {
+            case HEAT ->
+                    all.sort(
+                            Comparator.comparingDouble((PartitionRow each) -> -units(each.load())));
+            case SIZE -> all.sort(Comparator.comparingLong((PartitionRow each) -> -each.bytes()));
             case KEY -> {}
         }
-        return all.subList(0, Math.min(all.size(), question.limit()));
+        return all.subList(0, Math.min(all.size(), query.limit()));
     }
 
     private static double units(ReplicaLoad load) {
         return load.readUnits() + load.writeUnits();
     }
 
-    private Shown shown(PartitionEntry entry) {
+    private PartitionRow shown(PartitionEntry entry) {
         Optional<ReplicaReport> leader = snapshot.leaderReport(entry.id());
-        return new Shown(
+        return new PartitionRow(
                 entry,
                 leader.map(ReplicaReport::load).orElse(ReplicaLoad.NONE),
                 leader.map(ReplicaReport::storedBytes).orElse(0L));
     }
 
-    private Json json(Shown each, TablesByKey tables) {
+    private Json json(PartitionRow each, TablesByKey tables) {
         PartitionEntry entry = each.entry();
         KeyRange range = entry.range();
         Optional<NodeId> leader = snapshot.group(entry.id()).map(GroupReport::leader);
         List<String> whyNot =
-                question.only() == 0
-                        ? WhyNot.of(plan, entry)
-                        : WhyNot.of(snapshot, limits, plan, entry);
+                query.only() == 0
+                        ? PlanExplainer.of(plan, entry)
+                        : PlanExplainer.of(snapshot, limits, plan, entry);
         return Json.object()
                 .put("id", entry.id().toString())
                 .put("epoch", entry.epoch().value())

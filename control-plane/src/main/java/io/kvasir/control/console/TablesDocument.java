@@ -59,7 +59,7 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
         }
     }
 
-    private record Shown(
+    private record TableRow(
             Named named,
             int partitions,
             int ownPartitions,
@@ -69,7 +69,7 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
 
     JsonObject json() {
         TablesByKey byKey = new TablesByKey(snapshot.state());
-        List<Shown> tables = new ArrayList<>();
+        List<TableRow> tables = new ArrayList<>();
         for (TableEntry entry : snapshot.state().tables().values()) {
             if (!entry.table().name().equals(SystemTableNames.JOBS)) {
                 tables.addAll(shown(entry.table(), byKey));
@@ -79,7 +79,7 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
         if (tables.size() > TABLES_SHOWN_MAX) {
             tables.sort(
                     Comparator.comparingLong(
-                                    (Shown each) -> each.own().bytes() + each.shared().bytes())
+                                    (TableRow each) -> each.own().bytes() + each.shared().bytes())
                             .reversed());
         }
         return Json.object()
@@ -98,14 +98,14 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
                                 .toList());
         String definition =
                 ProtoJson.print(ClusterCodec.toWire(sized).toBuilder().clearManaged().build());
-        List<Shown> figures = shown(table, new TablesByKey(snapshot.state()));
+        List<TableRow> figures = shown(table, new TablesByKey(snapshot.state()));
         return Json.object()
                 .put("table", Json.raw(definition))
                 .put("restored", table.managed().restoreSummary().isPresent())
                 .put("figures", Json.array(figures, this::json));
     }
 
-    private List<Shown> shown(Table table, TablesByKey byKey) {
+    private List<TableRow> shown(Table table, TablesByKey byKey) {
         return Stream.concat(
                         Stream.of(Optional.<Index>empty()),
                         table.indexes().stream().filter(Index::isGlobal).map(Optional::of))
@@ -114,7 +114,7 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
     }
 
     /// A partition counts as the table's own if it holds no other table.
-    private Shown shown(Named named, TablesByKey byKey) {
+    private TableRow shown(Named named, TablesByKey byKey) {
         KeyRange range = GlobalKey.keyspaceRange(named.keyspace());
         Sum own = Sum.NONE;
         Sum shared = Sum.NONE;
@@ -130,11 +130,11 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
                 shared = shared.plus(leader.get());
             }
         }
-        return new Shown(
+        return new TableRow(
                 named, partitions.size(), owned, own, shared, snapshot.size(named.keyspace()));
     }
 
-    private Json json(Shown each) {
+    private Json json(TableRow each) {
         Named named = each.named();
         Table table = named.table();
         JsonObject json =

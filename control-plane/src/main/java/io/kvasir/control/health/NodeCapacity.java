@@ -6,14 +6,14 @@ import java.util.OptionalInt;
 /// The resources that a node reported.
 ///
 /// @param diskBytes,diskFreeBytes of its data disk; 0 if unknown
-/// @param room how many more replicas fit in its memory; empty if unknown
+/// @param capacity how many more replicas fit in its memory; empty if unknown
 /// @param cpuLoad recent CPU utilization of its machine, 0 to 1; empty if unknown
 public record NodeCapacity(
-        long diskBytes, long diskFreeBytes, OptionalInt room, OptionalDouble cpuLoad) {
+        long diskBytes, long diskFreeBytes, OptionalInt capacity, OptionalDouble cpuLoad) {
     /// The fraction of a disk that must stay free: a full disk stops all replicas on it.
     private static final double DISK_FREE_MIN = 0.02;
 
-    public static final NodeCapacity UNKNOWN = ofRoom(OptionalInt.empty());
+    public static final NodeCapacity UNKNOWN = ofCapacity(OptionalInt.empty());
 
     /// Whether the bytes fit on the disk; true if its size is unknown.
     public boolean hasDiskFor(long bytes) {
@@ -26,7 +26,7 @@ public record NodeCapacity(
     }
 
     /// A capacity of which only the replica headroom is known.
-    public static NodeCapacity ofRoom(OptionalInt room) {
-        return new NodeCapacity(0, 0, room, OptionalDouble.empty());
+    public static NodeCapacity ofCapacity(OptionalInt capacity) {
+        return new NodeCapacity(0, 0, capacity, OptionalDouble.empty());
     }
 }

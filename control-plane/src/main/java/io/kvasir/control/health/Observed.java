@@ -48,10 +48,10 @@ public final class Observed {
                 continue;
             }
             @Nullable GroupReport known = changed.get(replica.partition());
-            GroupReport heard = GroupReport.of(node, replica);
-            boolean newer = known == null || heard.term() >= known.term();
-            if (newer && !heard.equals(known)) {
-                changed = changed.plus(replica.partition(), heard);
+            GroupReport reported = GroupReport.of(node, replica);
+            boolean newer = known == null || reported.term() >= known.term();
+            if (newer && !reported.equals(known)) {
+                changed = changed.plus(replica.partition(), reported);
             }
         }
         return new Observed(

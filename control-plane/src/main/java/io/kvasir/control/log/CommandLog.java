@@ -11,9 +11,9 @@ import io.kvasir.control.state.StateRecord;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -155,9 +155,9 @@ public final class CommandLog implements AutoCloseable {
     /// Passes a read barrier before replying to a batch that writes nothing, so that a deposed
     /// leader cannot reply from stale state.
     private void confirm(List<Evaluated> evaluated) throws InterruptedException {
-        switch (Futures.await(log.readFence())) {
-            case FenceResult.Passed _ -> evaluated.forEach(this::reply);
-            case FenceResult.Failed failed ->
+        switch (Futures.await(log.readBarrier())) {
+            case ReadIndexResult.Passed _ -> evaluated.forEach(this::reply);
+            case ReadIndexResult.Failed failed ->
                     evaluated.forEach(each ->
                             end(each.waiting(), new CommandResult.NotLeader(failed.reason())));
         }
@@ -172,8 +172,8 @@ public final class CommandLog implements AutoCloseable {
                             evaluated.forEach(each -> notDone(each, ignored.reason()));
                 }
             }
-            case AppendResult.Refused refused ->
-                    evaluated.forEach(each -> notDone(each, refused.reason()));
+            case AppendResult.Rejected rejected ->
+                    evaluated.forEach(each -> notDone(each, rejected.reason()));
             case AppendResult.Unknown unknown ->
                     evaluated.forEach(each -> unknown(each, unknown.reason()));
         }

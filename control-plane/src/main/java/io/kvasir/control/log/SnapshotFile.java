@@ -41,14 +41,14 @@ final class SnapshotFile {
         if (!Files.exists(file)) {
             return Applied.NOTHING;
         }
-        DurableFiles.syncFolder(directory);
+        DurableFiles.syncDirectory(directory);
         try {
             return decode(Files.readAllBytes(file));
-        } catch (CorruptSnapshotException damaged) {
+        } catch (CorruptSnapshotException corruption) {
             throw new CorruptSnapshotException(
                     file
                             + ": "
-                            + damaged.getMessage()
+                            + corruption.getMessage()
                             + ". If other control planes are running, empty this one's data directory and "
                             + "it is rebuilt from them");
         }

@@ -17,7 +17,7 @@ final class MergeProgress {
     private MergeProgress() {}
 
     static Operation operation(ClusterSnapshot snapshot, MergeEntry merge) {
-        long absorbed =
+        long merged =
                 snapshot.group(merge.left())
                         .flatMap(group -> snapshot.observed().replica(group.leader(), merge.left()))
                         .map(ReplicaReport::load)
@@ -27,15 +27,15 @@ final class MergeProgress {
                 Kind.MERGE,
                 merge.left().toString(),
                 "absorbs " + merge.right(),
-                step(snapshot, merge, absorbed),
+                step(snapshot, merge, merged),
                 merge.orderedAt(),
                 Optional.empty(),
-                absorbed,
-                absorbed == 0 ? 0 : Math.max(absorbed, snapshot.storedBytes(merge.right())),
+                merged,
+                merged == 0 ? 0 : Math.max(merged, snapshot.storedBytes(merge.right())),
                 Optional.of(merge.right()));
     }
 
-    private static String step(ClusterSnapshot snapshot, MergeEntry merge, long absorbedBytes) {
+    private static String step(ClusterSnapshot snapshot, MergeEntry merge, long mergedBytes) {
         Optional<GroupReport> left = snapshot.group(merge.left());
         Optional<GroupReport> right = snapshot.group(merge.right());
         Optional<PartitionEntry> entry = snapshot.state().partition(merge.left());
@@ -54,7 +54,7 @@ final class MergeProgress {
         if (right.get().seal().equals(Optional.of(new Seal(merge.left(), merge.leftEpoch())))) {
             return merge.right() + " is sealed; node " + left.get().leader() + " is merging it";
         }
-        if (absorbedBytes > 0) {
+        if (mergedBytes > 0) {
             return "node "
                     + left.get().leader()
                     + " is copying "

@@ -119,11 +119,14 @@ final class InitialPlacement {
 
     private Optional<String> shortOfMemory(Overview overview) {
         return nodes.stream()
-                .filter(node -> replicasOn(node) > overview.room(node.id()))
+                .filter(node -> replicasOn(node) > overview.replicaCapacity(node.id()))
                 .findFirst()
                 .map(node ->
                         "node %s would hold %d replicas and has memory for %d: lower initial-partitions, or give nodes more heap"
-                                .formatted(node.id(), replicasOn(node), overview.room(node.id())));
+                                .formatted(
+                                        node.id(),
+                                        replicasOn(node),
+                                        overview.replicaCapacity(node.id())));
     }
 
     private Node least(Comparator<Node> order) {

@@ -1,10 +1,10 @@
 package io.kvasir.control.placement;
 
-import io.kvasir.control.placement.balance.Holdings;
 import io.kvasir.control.placement.balance.LeaderBalance;
 import io.kvasir.control.placement.balance.LeaderLoadBalance;
 import io.kvasir.control.placement.balance.LeaderRelocation;
 import io.kvasir.control.placement.balance.LeaderZone;
+import io.kvasir.control.placement.balance.ProjectedUsage;
 import io.kvasir.control.placement.balance.ReplicaBalance;
 import io.kvasir.control.placement.balance.ReplicaLoadBalance;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
@@ -46,7 +46,7 @@ public final class Planner {
         }
         // A node that has not reported yet would look empty.
         boolean balances = limits.elastic().automaticBalance() && !overview.hasUnreportedNodes();
-        Holdings holdings = Holdings.of(overview, limits.elastic());
+        ProjectedUsage holdings = ProjectedUsage.of(overview, limits.elastic());
         if (!draft.hasActions() && balances) {
             ReplicaBalance.plan(overview, holdings, moves, limits.elastic(), draft);
         }

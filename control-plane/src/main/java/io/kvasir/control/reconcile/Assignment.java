@@ -41,7 +41,7 @@ public record Assignment(
         List<KeyspaceId> dropped,
         List<TableEntry> rules,
         Optional<SplitEntry> split,
-        Optional<MergeOrder> merge,
+        Optional<MergeCommand> merge,
         Optional<Seal> unseal,
         boolean released) {
     public Assignment {
@@ -93,7 +93,7 @@ public record Assignment(
                             snapshot.state().split(entry.id()),
                             snapshot.state()
                                     .merge(entry.id())
-                                    .flatMap(merge -> MergeOrder.of(snapshot, merge)),
+                                    .flatMap(merge -> MergeCommand.of(snapshot, merge)),
                             unseal(snapshot, entry),
                             released.contains(entry.id())));
         }

@@ -104,7 +104,7 @@ public final class QuorumRecovery {
                 .filter(each ->
                         snapshot.health(each.node()) == NodeHealth.DEAD
                                 || snapshot.isLost(each)
-                                || snapshot.isDamaged(entry.id(), each)
+                                || snapshot.isCorrupt(entry.id(), each)
                                 || isEmpty(entry, each))
                 .toList();
     }

@@ -76,7 +76,7 @@ final class RecoveredPartitions {
         }
         survivors.values().stream()
                 .map(Survivor::mostApplied)
-                .filter(each -> !isAbsorbed(each))
+                .filter(each -> !isMerged(each))
                 .sorted(byAuthority().reversed())
                 .forEach(this::place);
         gaps().forEach(gap -> fill(gap, map));
@@ -102,7 +102,7 @@ final class RecoveredPartitions {
                 .thenComparing(Survivor::partition);
     }
 
-    private boolean isAbsorbed(Survivor right) {
+    private boolean isMerged(Survivor right) {
         Seal seal = right.report().getSeal();
         return right.report().hasSeal()
                 && survivors.getOrDefault(new PartitionId(seal.getInto()), List.of()).stream()
@@ -226,16 +226,16 @@ final class RecoveredPartitions {
     private Optional<SplitEntry> split(PartitionEntry entry) {
         return assignments.getOrDefault(entry.id(), List.of()).stream()
                 .map(Assignment::getSplit)
-                .filter(order -> order.getEpoch() == entry.epoch().value())
+                .filter(command -> command.getEpoch() == entry.epoch().value())
                 .findFirst()
-                .map(order ->
+                .map(command ->
                         new SplitEntry(
                                 entry.id(),
-                                new PartitionId(order.getChild()),
+                                new PartitionId(command.getChild()),
                                 entry.epoch(),
-                                Optional.of(ItemCodec.fromWire(order.getAt()))
+                                Optional.of(ItemCodec.fromWire(command.getAt()))
                                         .filter(at -> !at.isEmpty()),
-                                order.getByLoad(),
+                                command.getByLoad(),
                                 now,
                                 REASON));
     }

@@ -45,7 +45,7 @@ final class RecoveredTable {
         if (dropped) {
             table.setState(TableState.DELETING).clearManaged();
         } else if (rules.getVersion() > 0) {
-            mergeExpiry(table, rules);
+            mergeTtl(table, rules);
             mergeIndexes(table, rules);
             mergeStreams(table, rules, now);
             if (rules.getVersion() >= table.getManaged().getRulesVersion()) {
@@ -80,7 +80,7 @@ final class RecoveredTable {
                         .orElse(0));
     }
 
-    private static void mergeExpiry(Table.Builder table, TableRules rules) {
+    private static void mergeTtl(Table.Builder table, TableRules rules) {
         table.getSettingsBuilder().setTimeToLiveAttribute(rules.getExpiry().getAttribute());
         if (!rules.hasExpiry()) {
             table.setExpiryStatus(ExpiryStatus.EXPIRY_DISABLED);

@@ -22,15 +22,15 @@ final class Calls {
 
     private Calls() {}
 
-    static <T> void answer(StreamObserver<T> reply, Callable<T> call) {
-        T answer;
+    static <T> void respond(StreamObserver<T> reply, Callable<T> call) {
+        T response;
         try {
-            answer = call.call();
+            response = call.call();
         } catch (Exception failure) {
             reply.onError(status(failure));
             return;
         }
-        reply.onNext(answer);
+        reply.onNext(response);
         reply.onCompleted();
     }
 

@@ -74,15 +74,15 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
         try {
             gate.requireLeading();
             publisher.add((ServerCallStreamObserver<EncodedUpdate>) updates);
-        } catch (RuntimeException refused) {
-            updates.onError(Calls.status(refused));
+        } catch (RuntimeException rejection) {
+            updates.onError(Calls.status(rejection));
         }
     }
 
     @Override
     public void describeCluster(
             DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     gate.requireLeading();
@@ -97,13 +97,13 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
     @Override
     public void splitPartition(
             SplitPartitionRequest request, StreamObserver<OperationResponse> reply) {
-        Calls.answer(reply, () -> operators.split(request));
+        Calls.respond(reply, () -> operators.split(request));
     }
 
     @Override
     public void mergePartitions(
             MergePartitionsRequest request, StreamObserver<OperationResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     gate.requireLeading();
@@ -114,7 +114,7 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
     @Override
     public void movePartition(
             MovePartitionRequest request, StreamObserver<OperationResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     gate.requireLeading();
@@ -125,7 +125,7 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
     @Override
     public void transferLeader(
             TransferLeaderRequest request, StreamObserver<OperationResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     gate.requireLeading();
@@ -135,7 +135,7 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
 
     @Override
     public void changeNode(ChangeNodeRequest request, StreamObserver<OperationResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     gate.requireLeading();
@@ -146,7 +146,7 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
     @Override
     public void listOperations(
             ListOperationsRequest request, StreamObserver<ListOperationsResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     gate.requireLeading();
@@ -211,7 +211,7 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
                     .setReplicas(report.get().replicas().size());
             NodeCapacity capacity = report.get().capacity();
             wire.setDiskBytes(capacity.diskBytes()).setDiskFreeBytes(capacity.diskFreeBytes());
-            capacity.room().ifPresent(wire::setReplicasRoom);
+            capacity.capacity().ifPresent(wire::setReplicasRoom);
             capacity.cpuLoad().ifPresent(wire::setCpuLoad);
             tls.node(node.id()).filter(_ -> wire.getAlive()).ifPresent(wire::setTls);
             for (ReplicaReport replica : report.get().replicas()) {

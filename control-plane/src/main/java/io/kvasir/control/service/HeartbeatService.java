@@ -63,7 +63,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
 
     @Override
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     gate.requireLeading();
@@ -105,7 +105,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
             last.record(request, report.atNanos());
             if (state.isRecovering()
                     || (request.getCluster() != 0 && !report.replicas().isEmpty())) {
-                throw refused(
+                throw rejected(
                         report.node(),
                         "it belongs to cluster "
                                 + new ClusterId(request.getCluster())
@@ -131,7 +131,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
             ClusterState state, HeartbeatRequest request, NodeReport report) {
         Node node = report.node();
         if (!report.level().has(state.level())) {
-            throw refused(
+            throw rejected(
                     node,
                     "its build supports only cluster level "
                             + report.level()
@@ -144,7 +144,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
         }
         ClusterId own = state.id().get();
         if (request.getCluster() != 0 && request.getCluster() != own.value()) {
-            throw refused(
+            throw rejected(
                     node,
                     "it belongs to cluster "
                             + new ClusterId(request.getCluster())
@@ -157,7 +157,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
                         .filter(known -> known.storageId().equals(node.storageId()))
                         .isPresent();
         if (request.getCluster() == 0 && !isKnown && !report.replicas().isEmpty()) {
-            throw refused(
+            throw rejected(
                     node,
                     "it holds "
                             + report.replicas().size()
@@ -167,7 +167,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
         }
     }
 
-    private static RequestFailedException refused(Node node, String reason) {
+    private static RequestFailedException rejected(Node node, String reason) {
         return new RequestFailedException(
                 ErrorCode.PRECONDITION_FAILED, "node " + node.id() + " is refused: " + reason);
     }

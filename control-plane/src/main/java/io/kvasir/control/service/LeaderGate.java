@@ -5,8 +5,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.LeaderTrailer;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Leadership;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -43,7 +43,7 @@ public final class LeaderGate {
     void fence() throws InterruptedException {
         requireLeading();
         try {
-            if (log.readFence().get() instanceof FenceResult.Failed(String reason)) {
+            if (log.readBarrier().get() instanceof ReadIndexResult.Failed(String reason)) {
                 throw notLeading(reason);
             }
         } catch (ExecutionException e) {

@@ -55,7 +55,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /// Needs no leader, because an outage is when diagnostics are wanted.
     @Override
     public void getDiagnostics(GetDiagnosticsRequest request, StreamObserver<Diagnostics> reply) {
-        Calls.answer(reply, () -> servers.inspect(request));
+        Calls.respond(reply, () -> servers.inspect(request));
     }
 
     @Override
@@ -90,7 +90,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     /// A deposed leader receives no heartbeats, and would take all nodes for dead.
     private <T> void asLeader(StreamObserver<T> reply, Callable<T> call) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     gate.fence();

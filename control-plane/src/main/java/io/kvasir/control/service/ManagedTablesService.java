@@ -54,7 +54,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
 
     @Override
     public void createManaged(CreateManagedRequest request, StreamObserver<TableResponse> reply) {
-        answer(
+        respond(
                 reply,
                 () -> {
                     JobTable.requireOther(new TableName(request.getTable().getTable()));
@@ -66,7 +66,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
 
     @Override
     public void changeManaged(ManagedChange request, StreamObserver<TableResponse> reply) {
-        answer(
+        respond(
                 reply,
                 () -> {
                     var update =
@@ -97,7 +97,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
 
     @Override
     public void describeManaged(DescribeTableRequest request, StreamObserver<TableResponse> reply) {
-        answer(
+        respond(
                 reply,
                 () -> {
                     gate.fence();
@@ -112,8 +112,8 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                 });
     }
 
-    private void answer(StreamObserver<TableResponse> reply, Callable<Table> call) {
-        Calls.answer(
+    private void respond(StreamObserver<TableResponse> reply, Callable<Table> call) {
+        Calls.respond(
                 reply,
                 () -> {
                     gate.requireLeading();

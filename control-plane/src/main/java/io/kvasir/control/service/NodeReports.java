@@ -9,7 +9,7 @@ import io.kvasir.control.health.Seal;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.Assignment;
 import io.kvasir.control.reconcile.ClusterTime;
-import io.kvasir.control.reconcile.MergeOrder;
+import io.kvasir.control.reconcile.MergeCommand;
 import io.kvasir.control.recovery.QuorumRecovery;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StateCodec;
@@ -188,7 +188,7 @@ final class NodeReports {
         io.kvasir.proto.internal.v1.Assignment.Builder wire =
                 io.kvasir.proto.internal.v1.Assignment.newBuilder()
                         .setPartition(ClusterCodec.toWire(entry.toPartition(assignment.leader())))
-                        .setBootstrap(entry.formation().startsFounders())
+                        .setBootstrap(entry.formation().startsInitialMembers())
                         .setReleased(assignment.released())
                         .setPreferredLeader(entry.preferredLeader().map(NodeId::value).orElse(""));
         assignment.members().forEach(replica -> wire.addMembers(replica.toString()));
@@ -198,7 +198,7 @@ final class NodeReports {
                                 io.kvasir.proto.internal.v1.PartitionOrigin.newBuilder()
                                         .setParent(origin.parent().value())
                                         .setParentEpoch(origin.parentEpoch().value())));
-        assignment.split().ifPresent(split -> wire.setSplit(StateCodec.order(split)));
+        assignment.split().ifPresent(split -> wire.setSplit(StateCodec.splitCommand(split)));
         assignment.merge().ifPresent(merge -> wire.setMerge(toWire(merge)));
         assignment
                 .unseal()
@@ -212,12 +212,12 @@ final class NodeReports {
         return wire.build();
     }
 
-    private static io.kvasir.proto.internal.v1.MergeOrder toWire(MergeOrder order) {
+    private static io.kvasir.proto.internal.v1.MergeOrder toWire(MergeCommand command) {
         return io.kvasir.proto.internal.v1.MergeOrder.newBuilder()
-                .setEpoch(order.entry().leftEpoch().value())
-                .setRight(ClusterCodec.toWire(order.right()))
-                .setBytesMax(order.entry().bytesMax())
-                .setAbandon(order.entry().abandoned())
+                .setEpoch(command.entry().leftEpoch().value())
+                .setRight(ClusterCodec.toWire(command.right()))
+                .setBytesMax(command.entry().bytesMax())
+                .setAbandon(command.entry().abandoned())
                 .build();
     }
 }

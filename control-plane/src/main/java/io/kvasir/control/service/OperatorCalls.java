@@ -9,7 +9,7 @@ import io.kvasir.control.placement.balance.LeaderBalance;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Overview;
-import io.kvasir.control.placement.reason.WhyNot;
+import io.kvasir.control.placement.reason.PlanExplainer;
 import io.kvasir.control.placement.split.SplitCapacity;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
@@ -111,15 +111,12 @@ public final class OperatorCalls {
                         ? rightNeighbour(snapshot, left)
                         : entry(snapshot, request.getRight());
         ElasticLimits limits = reconciler.limits().elastic();
-        long absorbed = snapshot.storedBytes(right.id());
+        long merged = snapshot.storedBytes(right.id());
         requireAtMost(
-                right.id() + " holds",
-                absorbed,
-                "merge-size and split-size",
-                limits.absorbedBytesMax());
+                right.id() + " holds", merged, "merge-size and split-size", limits.mergeBytesMax());
         requireAtMost(
                 left.id() + " and " + right.id() + " together hold",
-                snapshot.storedBytes(left.id()) + absorbed,
+                snapshot.storedBytes(left.id()) + merged,
                 "split-size",
                 ElasticLimits.mergedBytesMax(limits.splitBytes()));
         Reply reply =
@@ -129,7 +126,7 @@ public final class OperatorCalls {
                         new Command.MergePartitions(
                                 left.id(),
                                 right.id(),
-                                limits.absorbedBytesMax(),
+                                limits.mergeBytesMax(),
                                 "requested by an operator",
                                 clock.instant()));
         if (reply instanceof Reply.OfMerge(MergeEntry merge)) {
@@ -214,7 +211,7 @@ public final class OperatorCalls {
                                     + entry.id()
                                     + "; retry once that has been removed"));
         }
-        if (overview.room(to.id()) == 0) {
+        if (overview.replicaCapacity(to.id()) == 0) {
             throw new RequestFailedException(
                     ErrorCode.PRECONDITION_FAILED,
                     "node "
@@ -317,17 +314,17 @@ public final class OperatorCalls {
     /// Describes how many replicas must leave a node, and how many have no target.
     private String drainStatus(NodeId node) {
         ClusterSnapshot snapshot = cluster.snapshot();
-        List<PartitionEntry> held =
+        List<PartitionEntry> owners =
                 snapshot.state().partitions().values().stream()
                         .filter(entry -> entry.isOn(node))
                         .toList();
         List<Node> others = snapshot.placeableNodes();
         long stuck =
-                held.stream()
+                owners.stream()
                         .filter(entry -> others.stream().allMatch(other -> entry.isOn(other.id())))
                         .count();
         return "replicas to move: "
-                + held.size()
+                + owners.size()
                 + (stuck == 0
                         ? ""
                         : ", of which "
@@ -374,12 +371,12 @@ public final class OperatorCalls {
 
     /// The last plan's rejections for a partition.
     List<String> whyNot(PartitionEntry entry) {
-        return WhyNot.of(reconciler.lastPlan(), entry);
+        return PlanExplainer.of(reconciler.lastPlan(), entry);
     }
 
     /// The planner's full explanation for a partition.
     List<String> explain(ClusterSnapshot snapshot, PartitionEntry entry) {
-        return WhyNot.of(snapshot, reconciler.limits(), reconciler.lastPlan(), entry);
+        return PlanExplainer.of(snapshot, reconciler.limits(), reconciler.lastPlan(), entry);
     }
 
     static PartitionEntry entry(ClusterSnapshot snapshot, long partition) {

@@ -27,7 +27,7 @@ public final class TableSizes {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final LiveCluster cluster;
-    private final Map<Part, TableSize> answered =
+    private final Map<Part, TableSize> responded =
             new LinkedHashMap<>() {
                 private static final long serialVersionUID = 1L;
 
@@ -75,8 +75,8 @@ public final class TableSizes {
 
     /// The currently reported size, or else the last one returned.
     private synchronized Optional<TableSize> known(Part part, Optional<TableSize> now) {
-        now.ifPresent(size -> answered.put(part, size));
-        return now.or(() -> Optional.ofNullable(answered.get(part)));
+        now.ifPresent(size -> responded.put(part, size));
+        return now.or(() -> Optional.ofNullable(responded.get(part)));
     }
 
     /// Waits briefly for missing sizes, unless the cluster level is too low for item counts.

@@ -91,7 +91,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
 
     @Override
     public void createTable(CreateTableRequest request, StreamObserver<TableResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     String token = request.getClientRequestToken();
@@ -133,7 +133,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
 
     @Override
     public void updateTable(UpdateTableRequest request, StreamObserver<TableResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     request.getIndexChangesList()
@@ -179,7 +179,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
 
     @Override
     public void deleteTable(DeleteTableRequest request, StreamObserver<TableResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     TableName name = JobTable.requireOther(new TableName(request.getTable()));
@@ -200,7 +200,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
 
     @Override
     public void describeTable(DescribeTableRequest request, StreamObserver<TableResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     Table table = present(new TableName(request.getTable()));
@@ -210,7 +210,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
 
     @Override
     public void listHotKeys(ListHotKeysRequest request, StreamObserver<ListHotKeysResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () ->
                         hotKeys.apply(
@@ -229,7 +229,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
 
     @Override
     public void listTables(ListTablesRequest request, StreamObserver<ListTablesResponse> reply) {
-        Calls.answer(
+        Calls.respond(
                 reply,
                 () -> {
                     int limit = request.getLimit() == 0 ? LIST_MAX : request.getLimit();

@@ -17,11 +17,11 @@ import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.PartitionMap;
 import io.kvasir.model.partition.ReplicaId;
-import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import io.kvasir.model.table.TtlStatus;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ public final class Evaluator {
 
     private static Evaluation registerNode(ClusterState state, Node node) {
         if (node.storageAddress().isEmpty() || node.raftAddress().isEmpty()) {
-            return refused(
+            return rejected(
                     ErrorCode.INVALID_ARGUMENT,
                     "node " + node.id() + " must have a storage_address and a raft_address");
         }
@@ -84,7 +84,7 @@ public final class Evaluator {
             return Evaluation.unchanged(new Reply.Done());
         }
         if (known.isEmpty() && state.nodes().size() >= NODES_MAX) {
-            return refused(
+            return rejected(
                     ErrorCode.LIMIT_EXCEEDED,
                     "node " + node.id() + " would exceed the node limit of " + NODES_MAX);
         }
@@ -97,7 +97,7 @@ public final class Evaluator {
             return createExisting(present.get(), create);
         }
         if (state.tables().size() >= TABLES_MAX) {
-            return refused(
+            return rejected(
                     ErrorCode.LIMIT_EXCEEDED,
                     "there are " + state.tables().size() + " tables; the limit is " + TABLES_MAX);
         }
@@ -114,9 +114,9 @@ public final class Evaluator {
                             Table.State.ACTIVE,
                             create.at().truncatedTo(ChronoUnit.MILLIS));
             TableEntry entry =
-                    ExpiryChanges.applied(
+                    TtlChanges.applied(
                             new TableEntry(table, create.token()), settings, create.settings());
-            ExpiryChanges.requireLevel(state, entry);
+            TtlChanges.requireLevel(state, entry);
             IndexChanges.Changed made = IndexChanges.made(state, counters, entry, create.indexes());
             TableEntry streaming =
                     StreamChanges.made(state, made.entry(), create.stream(), create.at());
@@ -127,7 +127,7 @@ public final class Evaluator {
                     List.of(new CountersPut(made.counters()), new TablePut(managed)),
                     new Reply.OfTable(managed.table()));
         } catch (InvalidArgumentException e) {
-            return refused(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+            return rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         } catch (RequestFailedException e) {
             return Evaluation.unchanged(new Reply.Refused(e.failure()));
         }
@@ -136,7 +136,7 @@ public final class Evaluator {
     private static Evaluation createExisting(TableEntry present, Command.CreateTable create) {
         Table table = present.table();
         if (table.state() == Table.State.DELETING) {
-            return refused(
+            return rejected(
                     ErrorCode.TABLE_IN_USE,
                     "Table is being deleted: "
                             + create.name()
@@ -146,11 +146,11 @@ public final class Evaluator {
         }
         boolean sameRequest = !create.token().isEmpty() && create.token().equals(present.token());
         if (!sameRequest) {
-            return refused(
+            return rejected(
                     ErrorCode.TABLE_ALREADY_EXISTS, "Table already exists: " + create.name());
         }
         if (!table.keySchema().equals(create.keySchema())) {
-            return refused(
+            return rejected(
                     ErrorCode.TOKEN_MISMATCH,
                     "client_request_token '"
                             + create.token()
@@ -168,7 +168,7 @@ public final class Evaluator {
         }
         TableEntry entry = present.get();
         if (!entry.isDeleted() && entry.table().managed().isReplicated()) {
-            return refused(
+            return rejected(
                     ErrorCode.TABLE_IN_USE,
                     "Table "
                             + delete.name()
@@ -205,7 +205,7 @@ public final class Evaluator {
     }
 
     private static Evaluation notFound(TableName name) {
-        return refused(ErrorCode.TABLE_NOT_FOUND, "Table not found: " + name);
+        return rejected(ErrorCode.TABLE_NOT_FOUND, "Table not found: " + name);
     }
 
     /// Applies a change of the managed state and one of the settings, both or neither.
@@ -228,7 +228,7 @@ public final class Evaluator {
             records.add(new TablePut(updated));
             return new Evaluation(records, new Reply.OfTable(updated.table()));
         } catch (InvalidArgumentException e) {
-            return refused(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+            return rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         } catch (RequestFailedException e) {
             return Evaluation.unchanged(new Reply.Refused(e.failure()));
         }
@@ -240,8 +240,8 @@ public final class Evaluator {
             return new IndexChanges.Changed(entry, state.counters());
         }
         TableSettings settings = change.appliedTo(entry.table().settings());
-        TableEntry expiring = ExpiryChanges.applied(entry, change, settings);
-        ExpiryChanges.requireLevel(state, expiring);
+        TableEntry expiring = TtlChanges.applied(entry, change, settings);
+        TtlChanges.requireLevel(state, expiring);
         IndexChanges.Changed changed = IndexChanges.applied(state, expiring, change.indexes());
         TableEntry streaming = StreamChanges.applied(state, changed.entry(), change.stream(), at);
         TableEntry tagged = StreamChanges.tagged(state, streaming, change.streamTags());
@@ -282,9 +282,9 @@ public final class Evaluator {
         }
         TableEntry entry = ManagedChanges.settled(present.get().settled());
         Table table = entry.table();
-        ExpiryStatus expiry = table.expiry().isOn() ? ExpiryStatus.ENABLED : ExpiryStatus.DISABLED;
+        TtlStatus ttl = table.expiry().isOn() ? TtlStatus.ENABLED : TtlStatus.DISABLED;
         TableEntry settled =
-                IndexChanges.settled(StreamChanges.settled(entry.with(table.with(expiry))));
+                IndexChanges.settled(StreamChanges.settled(entry.with(table.with(ttl))));
         return new Evaluation(List.of(new TablePut(settled)), new Reply.OfTable(settled.table()));
     }
 
@@ -313,7 +313,7 @@ public final class Evaluator {
     private static Evaluation createPartitions(
             ClusterState state, Command.CreatePartitions create) {
         if (!state.partitions().isEmpty()) {
-            return refused(ErrorCode.REJECTED, "the first partitions exist already");
+            return rejected(ErrorCode.REJECTED, "the first partitions exist already");
         }
         List<StateRecord> records = new ArrayList<>();
         List<Partition> map = new ArrayList<>();
@@ -336,7 +336,7 @@ public final class Evaluator {
         try {
             PartitionMap.of(map);
         } catch (InvalidArgumentException gap) {
-            return refused(ErrorCode.INVALID_ARGUMENT, String.valueOf(gap.getMessage()));
+            return rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(gap.getMessage()));
         }
         records.add(new CountersPut(new Counters(state.counters().keyspaces(), number)));
         return new Evaluation(records, new Reply.Done());
@@ -362,22 +362,22 @@ public final class Evaluator {
     private static Evaluation changeReplicas(ClusterState state, Command.ChangeReplicas change) {
         Optional<PartitionEntry> entry = state.partition(change.partition());
         if (entry.isEmpty() || !entry.get().replicas().equals(change.from())) {
-            return refused(
+            return rejected(
                     ErrorCode.REJECTED,
                     "the replicas of " + change.partition() + " are no longer " + change.from());
         }
         if (entry.get().isForming()) {
-            return refused(
+            return rejected(
                     ErrorCode.REJECTED,
                     "the group of " + change.partition() + " has not formed yet");
         }
         if (state.mergeOf(change.partition()).isPresent()) {
-            return refused(
+            return rejected(
                     ErrorCode.REJECTED, change.partition() + " is being merged with a neighbour");
         }
         long nodes = change.to().stream().map(ReplicaId::node).distinct().count();
         if (nodes == 0 || nodes != change.to().size() || nodes > Limits.REPLICAS_MAX) {
-            return refused(
+            return rejected(
                     ErrorCode.INVALID_ARGUMENT,
                     "replicas "
                             + change.to()
@@ -391,7 +391,7 @@ public final class Evaluator {
     private static Evaluation preferLeader(ClusterState state, Command.PreferLeader prefer) {
         Optional<PartitionEntry> entry = state.partition(prefer.partition());
         if (entry.isEmpty() || !entry.get().isOn(prefer.node())) {
-            return refused(
+            return rejected(
                     ErrorCode.PRECONDITION_FAILED,
                     "node " + prefer.node() + " holds no replica of " + prefer.partition());
         }
@@ -409,7 +409,7 @@ public final class Evaluator {
                                 new ClusterMark(raise.to(), state.id().orElse(raise.drawn()))));
     }
 
-    static Evaluation refused(ErrorCode code, String message) {
+    static Evaluation rejected(ErrorCode code, String message) {
         return Evaluation.unchanged(Reply.Refused.because(code, message));
     }
 }

@@ -15,7 +15,7 @@ public enum Formation {
     CHANGED;
 
     /// Whether a missing replica starts with all the partition's replicas as its configuration.
-    public boolean startsFounders() {
+    public boolean startsInitialMembers() {
         return this != CHANGED;
     }
 }

@@ -100,7 +100,7 @@ final class Merges {
         }
         KeyRange whole = new KeyRange(left.range().start(), right.range().end());
         if (!finish.range().equals(whole)) {
-            return Evaluator.refused(
+            return Evaluator.rejected(
                     ErrorCode.REJECTED,
                     left.id()
                             + " is reported to hold "

@@ -24,7 +24,7 @@ final class NodeChanges {
         }
         int replicas = state.replicasOn(remove.node());
         return replicas > 0
-                ? Evaluator.refused(
+                ? Evaluator.rejected(
                         ErrorCode.PRECONDITION_FAILED,
                         "node "
                                 + remove.node()
@@ -35,6 +35,6 @@ final class NodeChanges {
     }
 
     private static Evaluation unknown(NodeId node) {
-        return Evaluator.refused(ErrorCode.INVALID_ARGUMENT, "there is no node " + node);
+        return Evaluator.rejected(ErrorCode.INVALID_ARGUMENT, "there is no node " + node);
     }
 }

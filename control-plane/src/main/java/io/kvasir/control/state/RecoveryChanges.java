@@ -16,14 +16,14 @@ final class RecoveryChanges {
     static Evaluation begin(ClusterState state) {
         return state.isRecoverable()
                 ? Evaluation.done(new StateRecord.RecoveryBegun())
-                : Evaluator.refused(
+                : Evaluator.rejected(
                         ErrorCode.PRECONDITION_FAILED, "the control plane is not empty");
     }
 
     static Evaluation add(ClusterState state, List<StateRecord> records) {
         return state.isRecovering()
                 ? new Evaluation(records, new Reply.Done())
-                : Evaluator.refused(ErrorCode.PRECONDITION_FAILED, "no recovery is in progress");
+                : Evaluator.rejected(ErrorCode.PRECONDITION_FAILED, "no recovery is in progress");
     }
 
     static Evaluation finish(ClusterState state, Command.FinishRecovery finish) {
@@ -40,11 +40,11 @@ final class RecoveryChanges {
         Optional<PartitionEntry> old =
                 state.partition(id).filter(entry -> entry.epoch().equals(replace.epoch()));
         if (old.isEmpty()) {
-            return Evaluator.refused(ErrorCode.PRECONDITION_FAILED, id + " has changed meanwhile");
+            return Evaluator.rejected(ErrorCode.PRECONDITION_FAILED, id + " has changed meanwhile");
         }
         Optional<MergeEntry> into = state.mergeOf(id).filter(merge -> merge.right().equals(id));
         if (into.isPresent()) {
-            return Evaluator.refused(
+            return Evaluator.rejected(
                     ErrorCode.PRECONDITION_FAILED,
                     id
                             + " is being merged into "

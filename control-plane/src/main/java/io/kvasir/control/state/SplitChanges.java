@@ -22,7 +22,7 @@ final class SplitChanges {
     static Evaluation order(ClusterState state, Command.SplitPartition split) {
         Optional<PartitionEntry> present = state.partition(split.partition());
         if (present.isEmpty()) {
-            return Evaluator.refused(
+            return Evaluator.rejected(
                     ErrorCode.INVALID_ARGUMENT, "there is no partition " + split.partition());
         }
         PartitionEntry entry = present.get();
@@ -30,7 +30,7 @@ final class SplitChanges {
         if (pending.isPresent()) {
             return split.at().isEmpty() || split.at().equals(pending.get().at())
                     ? Evaluation.unchanged(new Reply.OfSplit(pending.get()))
-                    : Evaluator.refused(
+                    : Evaluator.rejected(
                             ErrorCode.REJECTED,
                             entry.id() + " is already being split at another key");
         }
@@ -109,7 +109,7 @@ final class SplitChanges {
         }
         Bytes cut = finish.left().end();
         if (cut == null || !isInside(whole, cut) || !finish.left().start().equals(whole.start())) {
-            return Evaluator.refused(
+            return Evaluator.rejected(
                     ErrorCode.REJECTED,
                     finish.parent()
                             + " is reported to hold "

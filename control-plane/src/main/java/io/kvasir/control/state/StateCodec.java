@@ -260,14 +260,14 @@ public final class StateCodec {
     private static io.kvasir.proto.internal.v1.SplitEntry toWire(SplitEntry entry) {
         return io.kvasir.proto.internal.v1.SplitEntry.newBuilder()
                 .setParent(entry.parent().value())
-                .setOrder(order(entry))
+                .setOrder(splitCommand(entry))
                 .setOrderedAtMs(entry.orderedAt().toEpochMilli())
                 .setReason(entry.reason())
                 .build();
     }
 
     /// The split instruction sent to nodes.
-    public static SplitOrder order(SplitEntry entry) {
+    public static SplitOrder splitCommand(SplitEntry entry) {
         SplitOrder.Builder order =
                 SplitOrder.newBuilder()
                         .setChild(entry.child().value())
@@ -278,15 +278,15 @@ public final class StateCodec {
     }
 
     private static SplitEntry fromWire(io.kvasir.proto.internal.v1.SplitEntry wire) {
-        SplitOrder order = wire.getOrder();
+        SplitOrder command = wire.getOrder();
         return new SplitEntry(
                 new PartitionId(wire.getParent()),
-                new PartitionId(order.getChild()),
-                new Epoch(order.getEpoch()),
-                order.getAt().isEmpty()
+                new PartitionId(command.getChild()),
+                new Epoch(command.getEpoch()),
+                command.getAt().isEmpty()
                         ? Optional.empty()
-                        : Optional.of(ItemCodec.fromWire(order.getAt())),
-                order.getByLoad(),
+                        : Optional.of(ItemCodec.fromWire(command.getAt())),
+                command.getByLoad(),
                 Instant.ofEpochMilli(wire.getOrderedAtMs()),
                 wire.getReason());
     }

@@ -2,9 +2,9 @@ package io.kvasir.control.state;
 
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.ChangeStream;
-import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TtlStatus;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,7 +61,7 @@ public record TableEntry(
     }
 
     /// Sets the TTL status and increments the rules version.
-    TableEntry withTtlStatus(ExpiryStatus status, long since) {
+    TableEntry withTtlStatus(TtlStatus status, long since) {
         return with(table.with(status)).withExpirySince(since).withNewRules();
     }
 

@@ -116,7 +116,7 @@ public final class ClusterHealth {
             if (group.isPresent()) {
                 long sound =
                         group.get().caughtUp().stream()
-                                .filter(each -> !snapshot.isDamaged(entry.id(), each))
+                                .filter(each -> !snapshot.isCorrupt(entry.id(), each))
                                 .count();
                 if (sound < limits.replicationFactor()) {
                     underReplicated.add(entry.id());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleIT {
     private static final Duration WAIT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -40,7 +40,7 @@ class ConsoleIT {
     @Test
     void everyControlPlaneServesTheLeadersDocuments() throws Exception {
         List<ControlPlane> members = new ArrayList<>();
-        for (ControlPlaneConfig config : ControlPlaneIT.threeConfigs(folder)) {
+        for (ControlPlaneConfig config : ControlPlaneIT.threeConfigs(directory)) {
             members.add(opened(ControlPlane.start(config)));
         }
         assertThat(get(members.getFirst(), "/console/api/cluster").statusCode()).isIn(200, 503);
@@ -83,7 +83,8 @@ class ConsoleIT {
 
     @Test
     void pageLoadsOnlySameOriginContentAndIndexLinksToIt() throws Exception {
-        ControlPlane control = opened(ControlPlane.start(ControlPlaneConfig.single(folder, 3, 3)));
+        ControlPlane control =
+                opened(ControlPlane.start(ControlPlaneConfig.single(directory, 3, 3)));
 
         assertThat(get(control, "/").body()).contains("href=\"/console\"");
         for (String path : List.of("/console", "/console/console.css", "/console/console.js")) {
@@ -109,9 +110,9 @@ class ConsoleIT {
     }
 
     private static JsonNode document(ControlPlane control, String name) throws Exception {
-        HttpResponse<String> answer = get(control, "/console/api/" + name);
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return new ObjectMapper().readTree(answer.body());
+        HttpResponse<String> response = get(control, "/console/api/" + name);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return new ObjectMapper().readTree(response.body());
     }
 
     private static HttpResponse<String> get(ControlPlane control, String path) throws Exception {

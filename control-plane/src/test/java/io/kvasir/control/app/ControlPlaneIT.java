@@ -81,7 +81,7 @@ class ControlPlaneIT {
                     .setPartitionKey(KeyAttribute.newBuilder().setName("id").setType(KeyType.S))
                     .build();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -95,7 +95,7 @@ class ControlPlaneIT {
 
     @Test
     void tablesAreVisibleImmediatelyAndSurviveRestart() throws Exception {
-        ControlPlane first = start(ControlPlaneConfig.single(folder, 1, 1));
+        ControlPlane first = start(ControlPlaneConfig.single(directory, 1, 1));
         Tables tables = new Tables(first.grpcAddress());
         Table created = tables.create("orders", "token");
         assertThat(created.getState()).isEqualTo(TableState.ACTIVE);
@@ -107,13 +107,13 @@ class ControlPlaneIT {
         assertThat(tables.list("customers", 1).getTablesList()).containsExactly("orders");
         first.close();
 
-        ControlPlane second = start(ControlPlaneConfig.single(folder, 1, 1));
+        ControlPlane second = start(ControlPlaneConfig.single(directory, 1, 1));
         assertThat(new Tables(second.grpcAddress()).describe("orders")).isEqualTo(created);
     }
 
     @Test
     void badRequestsNameTheFieldAndTheLimit() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(folder, 1, 1));
+        ControlPlane control = start(ControlPlaneConfig.single(directory, 1, 1));
         Tables tables = new Tables(control.grpcAddress());
 
         assertThat(failure(() -> tables.create("a", "")).message()).contains("at least 3");
@@ -128,7 +128,7 @@ class ControlPlaneIT {
 
     @Test
     void assignsPartitionsAndPublishesMapWithLeaders() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(folder, 3, 3));
+        ControlPlane control = start(ControlPlaneConfig.single(directory, 3, 3));
         List<String> address = List.of(control.grpcAddress());
         List<MapUpdate> updates = watch(address);
         for (int i = 1; i <= 3; i++) {
@@ -153,7 +153,7 @@ class ControlPlaneIT {
 
     @Test
     void leaderReportDecidesWhetherFollowerIsLagging() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(folder, 3, 3));
+        ControlPlane control = start(ControlPlaneConfig.single(directory, 3, 3));
         List<String> address = List.of(control.grpcAddress());
         List<FakeNode> nodes =
                 Stream.of("n1", "n2", "n3").map(id -> node(address, id, "s1")).toList();
@@ -178,7 +178,7 @@ class ControlPlaneIT {
 
     @Test
     void deletedTableDisappearsAndFreesNameAfterAllNodesDropIt() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(folder, 1, 1));
+        ControlPlane control = start(ControlPlaneConfig.single(directory, 1, 1));
         List<String> address = List.of(control.grpcAddress());
         Tables tables = new Tables(control.grpcAddress());
         node(address, "n1", "s1");
@@ -205,7 +205,7 @@ class ControlPlaneIT {
     /// Partition ids repeat across clusters, so a foreign node would misapply assignments.
     @Test
     void streamChangeReturnsOnlyOnceThePartitionsHaveAppliedIt() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(folder, 1, 1));
+        ControlPlane control = start(ControlPlaneConfig.single(directory, 1, 1));
         FakeNode node = node(List.of(control.grpcAddress()), "n1", "s1");
         new Tables(control.grpcAddress()).create("orders", "");
         ManagedChannel channel =
@@ -235,7 +235,7 @@ class ControlPlaneIT {
 
     @Test
     void rejectsNodeOfAnotherClusterOrOlderBuild() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(folder, 1, 1));
+        ControlPlane control = start(ControlPlaneConfig.single(directory, 1, 1));
         List<String> address = List.of(control.grpcAddress());
         await().atMost(WAIT).until(() -> describe(address).getLevel() == Level.OF_BUILD.value());
         HeartbeatRequest own =
@@ -253,11 +253,11 @@ class ControlPlaneIT {
                         .addReplicas(ReplicaReport.newBuilder().setPartition(1).setEpoch(1))
                         .build();
 
-        assertThat(refusal(address, own.toBuilder().setCluster(7).build()))
+        assertThat(rejection(address, own.toBuilder().setCluster(7).build()))
                 .contains("n1", "cluster 0000000000000007", describe(address).getClusterId());
-        assertThat(refusal(address, own.toBuilder().clearLevel().build()))
+        assertThat(rejection(address, own.toBuilder().clearLevel().build()))
                 .contains("n1", "level 1", "newer version");
-        assertThat(refusal(address, holding)).contains("n1", "never a member of cluster");
+        assertThat(rejection(address, holding)).contains("n1", "never a member of cluster");
         HeartbeatResponse first =
                 await().atMost(WAIT)
                         .until(
@@ -270,7 +270,7 @@ class ControlPlaneIT {
         assertThat(beat(address, holding).getLevel()).isEqualTo(Level.OF_BUILD.value());
     }
 
-    private static String refusal(List<String> address, HeartbeatRequest report) {
+    private static String rejection(List<String> address, HeartbeatRequest report) {
         return failure(() -> beat(address, report)).message();
     }
 
@@ -282,7 +282,7 @@ class ControlPlaneIT {
 
     @Test
     void wipedNodeIsRemovedFromGroupsBeforeRejoining() throws Exception {
-        ControlPlaneConfig config = ControlPlaneConfig.single(folder, 3, 3);
+        ControlPlaneConfig config = ControlPlaneConfig.single(directory, 3, 3);
         ControlPlane control = start(withDeadAfter(config, Duration.ofMillis(500)));
         List<String> address = List.of(control.grpcAddress());
         List<MapUpdate> updates = watch(address);
@@ -402,10 +402,10 @@ class ControlPlaneIT {
     }
 
     private List<ControlPlaneConfig> threeConfigs() {
-        return threeConfigs(folder);
+        return threeConfigs(directory);
     }
 
-    static List<ControlPlaneConfig> threeConfigs(Path folder) {
+    static List<ControlPlaneConfig> threeConfigs(Path directory) {
         List<Integer> ports = unusedPorts(6);
         List<Peer> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -424,7 +424,7 @@ class ControlPlaneIT {
                             ports.get(2 * i),
                             ports.get(2 * i + 1),
                             0,
-                            folder.resolve(peers.get(i).id()),
+                            directory.resolve(peers.get(i).id()),
                             peers,
                             3,
                             3,

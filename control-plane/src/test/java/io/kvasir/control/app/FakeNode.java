@@ -77,7 +77,7 @@ final class FakeNode implements AutoCloseable {
         try {
             HeartbeatRequest report = report();
             orders.set(control.repeat(ControlPlaneGrpc.getHeartbeatMethod(), report, TIMEOUT));
-        } catch (RequestFailedException refused) {
+        } catch (RequestFailedException rejected) {
             orders.set(HeartbeatResponse.getDefaultInstance());
         }
     }

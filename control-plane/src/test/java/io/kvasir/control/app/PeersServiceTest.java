@@ -24,9 +24,9 @@ class PeersServiceTest {
     private static final ReplicaId SELF =
             new ReplicaId(new NodeId("cp1"), new StorageId("000000000001"));
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private final List<Object> answers = new ArrayList<>();
+    private final List<Object> responses = new ArrayList<>();
 
     /// Otherwise peers would conclude that it has no group and form a second one with it.
     @Test
@@ -34,16 +34,16 @@ class PeersServiceTest {
         try (PeerClient client = new PeerClient(List.of(), TlsMaterial.PLAIN_TEXT)) {
             PeersService service = service(client, true);
             identify(service);
-            assertThat(answers)
+            assertThat(responses)
                     .singleElement()
-                    .satisfies(told ->
-                            assertThat(Status.fromThrowable((Throwable) told).getCode())
+                    .satisfies(reported ->
+                            assertThat(Status.fromThrowable((Throwable) reported).getCode())
                                     .isEqualTo(Status.Code.UNAVAILABLE));
 
-            answers.clear();
+            responses.clear();
             service.formedWith(List.of(new Member(SELF, "host:1")));
             identify(service);
-            assertThat(((IdentifyResponse) answers.getFirst()).getMembersList())
+            assertThat(((IdentifyResponse) responses.getFirst()).getMembersList())
                     .containsExactly(SELF.toString());
         }
     }
@@ -53,7 +53,7 @@ class PeersServiceTest {
         try (PeerClient client = new PeerClient(List.of(), TlsMaterial.PLAIN_TEXT)) {
             identify(service(client, false));
 
-            assertThat(((IdentifyResponse) answers.getFirst()).getMembersList()).isEmpty();
+            assertThat(((IdentifyResponse) responses.getFirst()).getMembersList()).isEmpty();
         }
     }
 
@@ -62,7 +62,7 @@ class PeersServiceTest {
         return new PeersService(
                 SELF,
                 new DeferredLog(),
-                ControlStateMachine.open(folder, client),
+                ControlStateMachine.open(directory, client),
                 null,
                 () -> stored,
                 TlsStatus::getDefaultInstance,
@@ -74,13 +74,13 @@ class PeersServiceTest {
                 IdentifyRequest.getDefaultInstance(),
                 new StreamObserver<>() {
                     @Override
-                    public void onNext(IdentifyResponse answer) {
-                        answers.add(answer);
+                    public void onNext(IdentifyResponse response) {
+                        responses.add(response);
                     }
 
                     @Override
                     public void onError(Throwable thrown) {
-                        answers.add(thrown);
+                        responses.add(thrown);
                     }
 
                     @Override

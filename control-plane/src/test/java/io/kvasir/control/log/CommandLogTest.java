@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CommandLogTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private ControlStateMachine stateMachine;
     private MemoryLog log;
@@ -30,7 +30,7 @@ class CommandLogTest {
 
     @BeforeEach
     void start() throws IOException {
-        stateMachine = ControlStateMachine.open(folder, (source, atLeast) -> new byte[0]);
+        stateMachine = ControlStateMachine.open(directory, (source, atLeast) -> new byte[0]);
         log = new MemoryLog(stateMachine);
         commands = CommandLog.start(log, stateMachine::state, new SimpleMeterRegistry());
     }

@@ -32,11 +32,11 @@ class ControlStateMachineTest {
     private static final Member OTHER =
             new Member(new ReplicaId(new NodeId("cp2"), new StorageId("s")), "h:1");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void ignoresEntryWithWrongTermOrSequenceNumber() throws IOException {
-        try (ControlStateMachine machine = open(folder)) {
+        try (ControlStateMachine machine = open(directory)) {
             assertThat(machine.apply(new LogPosition(2, 1), entry(2, 1, "n1")))
                     .isInstanceOf(Outcome.Applied.class);
             for (Bytes misplaced :
@@ -57,14 +57,14 @@ class ControlStateMachineTest {
     @Test
     void flushedStateSurvivesRestart() throws IOException {
         Applied before;
-        try (ControlStateMachine machine = open(folder)) {
+        try (ControlStateMachine machine = open(directory)) {
             machine.apply(new LogPosition(1, 1), entry(1, 1, "n1"));
             machine.skip(new LogPosition(1, 2));
             assertThat(machine.flush().join()).isEqualTo(new LogPosition(1, 2));
             before = machine.applied();
             machine.apply(new LogPosition(1, 3), entry(1, 2, "n2"));
         }
-        try (ControlStateMachine machine = open(folder)) {
+        try (ControlStateMachine machine = open(directory)) {
             assertThat(machine.durablePosition()).isEqualTo(new LogPosition(1, 2));
             assertThat(machine.applied()).isEqualTo(before);
         }
@@ -72,21 +72,21 @@ class ControlStateMachineTest {
 
     @Test
     void detectsEveryCorruptSnapshotByte() throws IOException {
-        try (ControlStateMachine machine = open(folder)) {
+        try (ControlStateMachine machine = open(directory)) {
             machine.apply(new LogPosition(1, 1), entry(1, 1, "n1"));
             machine.flush().join();
         }
-        Path file = folder.resolve("state.snapshot");
+        Path file = directory.resolve("state.snapshot");
         byte[] good = Files.readAllBytes(file);
         for (int i = 0; i < good.length; i++) {
-            byte[] damaged = good.clone();
-            damaged[i] ^= 1;
-            Files.write(file, damaged);
-            assertThatThrownBy(() -> open(folder)).isInstanceOf(CorruptSnapshotException.class);
+            byte[] corrupt = good.clone();
+            corrupt[i] ^= 1;
+            Files.write(file, corrupt);
+            assertThatThrownBy(() -> open(directory)).isInstanceOf(CorruptSnapshotException.class);
         }
         for (int length = 0; length < good.length; length += 7) {
             Files.write(file, java.util.Arrays.copyOf(good, length));
-            assertThatThrownBy(() -> open(folder)).isInstanceOf(CorruptSnapshotException.class);
+            assertThatThrownBy(() -> open(directory)).isInstanceOf(CorruptSnapshotException.class);
         }
     }
 
@@ -99,7 +99,7 @@ class ControlStateMachineTest {
             copy = source.copy();
         }
         try (ControlStateMachine machine =
-                ControlStateMachine.open(folder, (source, atLeast) -> copy)) {
+                ControlStateMachine.open(directory, (source, atLeast) -> copy)) {
             assertThat(machine.install(OTHER, new LogPosition(4, 9)))
                     .isEqualTo(new LogPosition(4, 9));
             assertThat(machine.state().nodes()).containsOnlyKeys(new NodeId("n1"));
@@ -107,7 +107,7 @@ class ControlStateMachineTest {
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("at least 10");
         }
-        try (ControlStateMachine machine = open(folder)) {
+        try (ControlStateMachine machine = open(directory)) {
             assertThat(machine.durablePosition()).isEqualTo(new LogPosition(4, 9));
         }
     }
@@ -115,9 +115,9 @@ class ControlStateMachineTest {
     /// A build from before there were levels reads format 1 and drops what it does not know.
     @Test
     void raisedLevelIsStoredInFormatThatFirstReleaseRejects() throws IOException {
-        Path file = folder.resolve("state.snapshot");
+        Path file = directory.resolve("state.snapshot");
         ClusterMark mark = new ClusterMark(Level.OF_BUILD, new ClusterId(7));
-        try (ControlStateMachine machine = open(folder)) {
+        try (ControlStateMachine machine = open(directory)) {
             machine.apply(new LogPosition(1, 1), entry(1, 1, "n1"));
             machine.flush().join();
             assertThat(ByteBuffer.wrap(Files.readAllBytes(file)).getInt(4)).isEqualTo(1);
@@ -130,7 +130,7 @@ class ControlStateMachineTest {
             machine.flush().join();
             assertThat(ByteBuffer.wrap(Files.readAllBytes(file)).getInt(4)).isEqualTo(2);
         }
-        try (ControlStateMachine machine = open(folder)) {
+        try (ControlStateMachine machine = open(directory)) {
             assertThat(machine.state().level()).isEqualTo(mark.level());
             assertThat(machine.state().id()).isEqualTo(Optional.of(mark.id()));
         }
@@ -146,9 +146,9 @@ class ControlStateMachineTest {
                 .hasMessageContaining("start a newer version");
     }
 
-    private static ControlStateMachine open(Path folder) throws IOException {
+    private static ControlStateMachine open(Path directory) throws IOException {
         return ControlStateMachine.open(
-                folder,
+                directory,
                 (source, atLeast) -> {
                     throw new IOException("nothing to install");
                 });

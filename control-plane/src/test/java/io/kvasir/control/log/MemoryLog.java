@@ -3,10 +3,10 @@ package io.kvasir.control.log;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.StateMachine;
@@ -43,11 +43,11 @@ final class MemoryLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<FenceResult> readFence() {
+    public CompletableFuture<ReadIndexResult> readBarrier() {
         return CompletableFuture.completedFuture(
                 fencePasses
-                        ? new FenceResult.Passed(index)
-                        : new FenceResult.Failed("another leads"));
+                        ? new ReadIndexResult.Passed(index)
+                        : new ReadIndexResult.Failed("another leads"));
     }
 
     @Override

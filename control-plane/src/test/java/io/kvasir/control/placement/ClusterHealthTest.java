@@ -52,7 +52,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void tellsALostQuorumFromALeaderThatOnlyTheControlPlaneMisses() {
+    void distinguishesLostQuorumFromUnreachableLeader() {
         require(only(ReplicaStatus.Role.CANDIDATE), Verdict.UNAVAILABLE, "no-leader", "node-down");
         require(
                 only(ReplicaStatus.Role.FOLLOWER),

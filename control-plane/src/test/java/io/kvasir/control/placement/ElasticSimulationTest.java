@@ -414,7 +414,7 @@ class ElasticSimulationTest {
                                         node,
                                         nowNanos,
                                         reports.getOrDefault(node.id(), List.of()),
-                                        NodeCapacity.ofRoom(room(node, reports))));
+                                        NodeCapacity.ofCapacity(capacity(node, reports))));
             }
         }
         return new ClusterSnapshot(
@@ -437,7 +437,7 @@ class ElasticSimulationTest {
     }
 
     /// Only what a node leads is reported here.
-    private OptionalInt room(Node node, Map<NodeId, List<ReplicaReport>> reports) {
+    private OptionalInt capacity(Node node, Map<NodeId, List<ReplicaReport>> reports) {
         @Nullable Integer most = replicasMax.get(node.id());
         return most == null
                 ? OptionalInt.empty()

@@ -129,8 +129,8 @@ final class LargeCluster {
     }
 
     /// @param replicas how many more replicas fit in the node's memory
-    void setRoom(int node, int replicas) {
-        set(node, NodeCapacity.ofRoom(OptionalInt.of(replicas)));
+    void setCapacity(int node, int replicas) {
+        set(node, NodeCapacity.ofCapacity(OptionalInt.of(replicas)));
     }
 
     private void set(int node, NodeCapacity capacity) {
@@ -152,8 +152,8 @@ final class LargeCluster {
 
     void submit(Command command) {
         var evaluation = Evaluator.evaluate(state, command);
-        if (evaluation.reply() instanceof Reply.Refused refused) {
-            throw new AssertionError(command + ": " + refused);
+        if (evaluation.reply() instanceof Reply.Refused rejected) {
+            throw new AssertionError(command + ": " + rejected);
         }
         state = state.apply(state.lastEntry().next(1), evaluation.records());
         if (command instanceof Command.ChangeReplicas) {
@@ -182,17 +182,17 @@ final class LargeCluster {
             NodeId leader = silent.contains(wanted) ? alive.getFirst().node() : wanted;
             reports.computeIfAbsent(leader, _ -> new ArrayList<>()).add(report(entry, alive));
         }
-        Observed heard = Observed.since(0);
+        Observed received = Observed.since(0);
         for (Node node : nodes) {
             if (!silent.contains(node.id())) {
                 List<ReplicaReport> led = reports.getOrDefault(node.id(), List.of());
                 NodeCapacity capacity = capacities.getOrDefault(node.id(), NodeCapacity.UNKNOWN);
-                heard = heard.with(NodeReport.of(node, NOW_NANOS, led, capacity));
+                received = received.with(NodeReport.of(node, NOW_NANOS, led, capacity));
                 // So that a million reports are not kept twice.
                 reports.remove(node.id());
             }
         }
-        return heard;
+        return received;
     }
 
     private ReplicaReport report(PartitionEntry entry, List<ReplicaId> alive) {

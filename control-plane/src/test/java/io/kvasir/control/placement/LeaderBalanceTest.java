@@ -148,11 +148,11 @@ class LeaderBalanceTest {
             List<List<Integer>> groups,
             List<Set<Integer>> led,
             int most,
-            Set<Integer> asked) {
+            Set<Integer> requested) {
         for (int node : groups.get(group)) {
-            if (asked.add(node)) {
+            if (requested.add(node)) {
                 for (int other : freed(led.get(node), most)) {
-                    if (other < 0 || assign(other, groups, led, most, asked)) {
+                    if (other < 0 || assign(other, groups, led, most, requested)) {
                         led.get(node).remove(other);
                         led.get(node).add(group);
                         return true;

@@ -140,7 +140,7 @@ class MergingPlanTest {
         }
         assertThat(merged()).as("more than a quarter of split-write-units together").isEmpty();
         loads.clear();
-        assertThat(limits(10 * MEGABYTE).elastic().absorbedBytesMax())
+        assertThat(limits(10 * MEGABYTE).elastic().mergeBytesMax())
                 .as("half of a small split-size")
                 .isEqualTo(5 * MEGABYTE);
     }

@@ -90,14 +90,14 @@ class PlannerTest {
     @Test
     void createsNoPartitionsWithoutMemoryAndExplainsWhy() {
         SimulatedNodes cluster = new SimulatedNodes(3, 0);
-        cluster.limitRoom(19);
+        cluster.limitCapacity(19);
 
         Plan plan = cluster.plan(new PlacementLimits(3, 3, 20, 64), anyRandom());
 
         assertThat(plan.actions()).isEmpty();
         assertThat(plan.rejections().getFirst().reason())
                 .contains("would hold 20 replicas and has memory for 19");
-        cluster.limitRoom(20);
+        cluster.limitCapacity(20);
         assertThat(cluster.plan(new PlacementLimits(3, 3, 20, 64), anyRandom()).actions())
                 .hasSize(1);
     }
@@ -139,7 +139,7 @@ class PlannerTest {
                     PartitionId partition = cluster.partitions().get(random.nextInt(3)).id();
                     // The first of a group leads in this simulation.
                     NodeId follower = cluster.members(partition).getLast().node();
-                    cluster.damage(cluster.indexOf(follower), partition);
+                    cluster.corrupt(cluster.indexOf(follower), partition);
                     Plan plan = cluster.plan(limits, random);
 
                     assertThat(plan.actions())
@@ -147,7 +147,7 @@ class PlannerTest {
                     assertThat(plan.underReplicated()).isOne();
                     cluster.settle(limits, random);
                     assertThat(cluster.plan(limits, random).underReplicated()).isZero();
-                    assertThat(cluster.isDamaged(partition)).isFalse();
+                    assertThat(cluster.isCorrupt(partition)).isFalse();
                     assertThat(cluster.members(partition)).hasSize(3);
                 });
     }
@@ -158,7 +158,7 @@ class PlannerTest {
         PlacementLimits limits = new PlacementLimits(3, 3, 1, 64);
         cluster.settle(limits, anyRandom());
         PartitionId partition = cluster.partitions().getFirst().id();
-        cluster.damage(cluster.indexOf(cluster.members(partition).getLast().node()), partition);
+        cluster.corrupt(cluster.indexOf(cluster.members(partition).getLast().node()), partition);
         cluster.wipe(cluster.indexOf(cluster.members(partition).get(1).node()));
 
         Plan plan = cluster.plan(limits, anyRandom());

@@ -45,10 +45,10 @@ final class SimulatedNodes {
     private final List<Node> nodes = new ArrayList<>();
     private final Set<NodeId> silent = new TreeSet<>();
     private final Map<PartitionId, List<ReplicaId>> groups = new TreeMap<>();
-    private final Map<PartitionId, NodeId> damaged = new TreeMap<>();
+    private final Map<PartitionId, NodeId> corrupt = new TreeMap<>();
     private ClusterState state = ClusterState.EMPTY;
     private int storages;
-    private OptionalInt room = OptionalInt.empty();
+    private OptionalInt capacity = OptionalInt.empty();
 
     SimulatedNodes(int count, int zones) {
         this.zones = Math.min(zones, count);
@@ -60,8 +60,8 @@ final class SimulatedNodes {
     }
 
     /// How many more replicas fit in each node's memory.
-    void limitRoom(int replicas) {
-        room = OptionalInt.of(replicas);
+    void limitCapacity(int replicas) {
+        capacity = OptionalInt.of(replicas);
     }
 
     int zones() {
@@ -98,20 +98,20 @@ final class SimulatedNodes {
     }
 
     /// Marks a replica as corrupt. Its node keeps it, stopped, while it is assigned there.
-    void damage(int index, PartitionId partition) {
-        damaged.put(partition, nodes.get(index).id());
+    void corrupt(int index, PartitionId partition) {
+        corrupt.put(partition, nodes.get(index).id());
     }
 
-    boolean isDamaged(PartitionId partition) {
-        return damaged.containsKey(partition);
+    boolean isCorrupt(PartitionId partition) {
+        return corrupt.containsKey(partition);
     }
 
     int indexOf(NodeId id) {
         return nodes.stream().map(Node::id).toList().indexOf(id);
     }
 
-    private boolean isDamaged(PartitionId partition, ReplicaId replica) {
-        return replica.node().equals(damaged.get(partition));
+    private boolean isCorrupt(PartitionId partition, ReplicaId replica) {
+        return replica.node().equals(corrupt.get(partition));
     }
 
     void silence(int index) {
@@ -140,7 +140,7 @@ final class SimulatedNodes {
     private boolean act(RandomGenerator random) {
         // Nodes delete the replicas that are no longer assigned to them.
         boolean changed =
-                damaged.entrySet()
+                corrupt.entrySet()
                         .removeIf(each ->
                                 !state.partition(each.getKey()).orElseThrow().isOn(each.getValue())
                                         && groups.get(each.getKey()).stream()
@@ -204,14 +204,16 @@ final class SimulatedNodes {
             groups.forEach((partition, group) ->
                     leader(group)
                             .filter(leader -> leader.node().equals(node.id()))
-                            .filter(leader -> !isDamaged(partition, leader))
+                            .filter(leader -> !isCorrupt(partition, leader))
                             .ifPresent(_ -> reports.add(report(partition, group))));
-            damaged.forEach((partition, on) -> {
+            corrupt.forEach((partition, on) -> {
                 if (on.equals(node.id())) {
                     reports.add(stopped(partition));
                 }
             });
-            observed = observed.with(NodeReport.of(node, at, reports, NodeCapacity.ofRoom(room)));
+            observed =
+                    observed.with(
+                            NodeReport.of(node, at, reports, NodeCapacity.ofCapacity(capacity)));
         }
         return new ClusterSnapshot(state, observed, now, SILENCE_MAX, Instant.EPOCH.plusNanos(now));
     }
@@ -243,7 +245,7 @@ final class SimulatedNodes {
                 0,
                 group,
                 group.stream()
-                        .filter(each -> !isLost(each) && !isDamaged(partition, each))
+                        .filter(each -> !isLost(each) && !isCorrupt(partition, each))
                         .toList(),
                 List.of(),
                 state.partition(partition).orElseThrow().range(),

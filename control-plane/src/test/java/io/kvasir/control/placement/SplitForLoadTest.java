@@ -75,7 +75,7 @@ class SplitForLoadTest {
     @Test
     void limitsSplitsByFollowerMemory() {
         // It has reported the replica that it leads, and has yet to create the others.
-        cluster.setRoom(1, NODES - 1 + 2);
+        cluster.setCapacity(1, NODES - 1 + 2);
         Plan plan = plan(1L << 30, 1e9);
         assertThat(plan.actions()).hasSize(2);
         assertThat(plan.rejections())

@@ -8,7 +8,7 @@ import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
-import io.kvasir.control.placement.reason.WhyNot;
+import io.kvasir.control.placement.reason.PlanExplainer;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Evaluator;
@@ -103,7 +103,7 @@ class WhyNotTest {
                                 Duration.ofDays(1),
                                 8));
         Plan plan = Planner.plan(snapshot, limits, new Random(7));
-        return WhyNot.of(
+        return PlanExplainer.of(
                 snapshot,
                 limits,
                 plan,

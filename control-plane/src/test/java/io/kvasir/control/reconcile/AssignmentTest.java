@@ -97,12 +97,13 @@ class AssignmentTest {
         NodeReport leader = report(NODE, List.of(here, old));
         Observed first = Observed.since(0).with(leader);
 
-        assertThat(told(state, first, leader)).isEmpty();
-        assertThat(told(state, first.with(report(joining, List.of())), leader))
+        assertThat(reported(state, first, leader)).isEmpty();
+        assertThat(reported(state, first.with(report(joining, List.of())), leader))
                 .containsExactly(here, joined);
     }
 
-    private static List<ReplicaId> told(ClusterState state, Observed observed, NodeReport leader) {
+    private static List<ReplicaId> reported(
+            ClusterState state, Observed observed, NodeReport leader) {
         ClusterSnapshot snapshot =
                 new ClusterSnapshot(state, observed, 0, Duration.ofSeconds(5), Instant.EPOCH);
         return Assignment.of(snapshot, leader).getFirst().members();
@@ -177,8 +178,8 @@ class AssignmentTest {
         assertThat(unsealed(ordered)).isEmpty();
         ClusterState abandoned = state(partition(1, 2, FIRST_HALF), partition(2, 1, SECOND_HALF));
         assertThat(unsealed(abandoned)).contains(SEAL);
-        ClusterState absorbed = state(partition(2, 1, SECOND_HALF));
-        assertThat(unsealed(absorbed)).as("its neighbour ended otherwise").contains(SEAL);
+        ClusterState merged = state(partition(2, 1, SECOND_HALF));
+        assertThat(unsealed(merged)).as("its neighbour ended otherwise").contains(SEAL);
         assertThat(unsealed(state(partition(1, 2, KeyRange.ALL)))).as("it happened").isEmpty();
     }
 
@@ -191,11 +192,11 @@ class AssignmentTest {
                         partition(1, 1, FIRST_HALF, Optional.empty()),
                         partition(2, 1, SECOND_HALF, Optional.of(origin)),
                         MERGE);
-        assertThat(mergesTold(state, leader(1, FIRST_HALF))).isZero();
-        assertThat(mergesTold(state, leader(1, FIRST_HALF), leader(2, SECOND_HALF))).isOne();
+        assertThat(mergesReported(state, leader(1, FIRST_HALF))).isZero();
+        assertThat(mergesReported(state, leader(1, FIRST_HALF), leader(2, SECOND_HALF))).isOne();
     }
 
-    private static long mergesTold(ClusterState state, ReplicaReport... replicas) {
+    private static long mergesReported(ClusterState state, ReplicaReport... replicas) {
         NodeReport report = NodeReport.of(NODE, 0, List.of(replicas), NodeCapacity.UNKNOWN);
         return Assignment.of(snapshot(state, report), report).stream()
                 .flatMap(each -> each.merge().stream())

@@ -32,9 +32,9 @@ class ClusterTimeTest {
     void ignoresOneClockThatIsADayOff() {
         for (long wrong : new long[] {DAY_MS, -DAY_MS}) {
             join("n1", "n2", "n3");
-            hear("n1", 0, NOW_MS + wrong);
-            hear("n2", 0, NOW_MS);
-            hear("n3", 0, NOW_MS + 20);
+            receive("n1", 0, NOW_MS + wrong);
+            receive("n2", 0, NOW_MS);
+            receive("n3", 0, NOW_MS + 20);
             assertThat(timeAfter(0).orElseThrow()).isBetween(NOW_MS, NOW_MS + 20);
         }
     }
@@ -42,8 +42,8 @@ class ClusterTimeTest {
     @Test
     void isUnknownUntilAllNodesReportOrAreDead() {
         join("n1", "n2", "n3");
-        hear("n1", 0, NOW_MS + DAY_MS);
-        hear("n2", 0, NOW_MS);
+        receive("n1", 0, NOW_MS + DAY_MS);
+        receive("n2", 0, NOW_MS);
         assertThat(timeAfter(1_000)).isEmpty();
         assertThat(timeAfter(6_000)).hasValue(NOW_MS + 6_000);
     }
@@ -51,58 +51,58 @@ class ClusterTimeTest {
     @Test
     void aSilentNodesClockStillCounts() {
         join("n1", "n2", "n3");
-        hear("n3", 0, NOW_MS);
-        hear("n1", 60_000, NOW_MS + 60_000);
-        hear("n2", 60_000, NOW_MS + 60_000 - DAY_MS);
+        receive("n3", 0, NOW_MS);
+        receive("n1", 60_000, NOW_MS + 60_000);
+        receive("n2", 60_000, NOW_MS + 60_000 - DAY_MS);
         assertThat(timeAfter(60_000)).hasValue(NOW_MS + 60_000);
     }
 
     @Test
     void ignoresNodesThatReportNoClock() {
         join("n1", "n2");
-        hear("n1", 0, 0);
-        hear("n2", 0, 0);
+        receive("n1", 0, 0);
+        receive("n2", 0, 0);
         assertThat(timeAfter(6_000)).isEmpty();
-        hear("n2", 6_000, NOW_MS);
+        receive("n2", 6_000, NOW_MS);
         assertThat(timeAfter(6_000)).hasValue(NOW_MS);
     }
 
     @Test
     void ignoresReportsDelayedByElection() {
         join("n1", "n2");
-        hear("n1", 0, NOW_MS - 2_000, 0);
-        hear("n2", 0, NOW_MS, 0);
+        receive("n1", 0, NOW_MS - 2_000, 0);
+        receive("n2", 0, NOW_MS, 0);
         assertThat(timeAfter(0)).isEmpty();
-        hear("n1", 1_000, NOW_MS + 1_000, 0);
-        hear("n2", 1_000, NOW_MS + 1_000, NOW_MS);
+        receive("n1", 1_000, NOW_MS + 1_000, 0);
+        receive("n2", 1_000, NOW_MS + 1_000, NOW_MS);
         assertThat(timeAfter(1_000)).isEmpty();
-        hear("n1", 2_000, NOW_MS + 2_000, NOW_MS + 1_000);
+        receive("n1", 2_000, NOW_MS + 2_000, NOW_MS + 1_000);
         assertThat(timeAfter(2_000)).hasValue(NOW_MS + 2_000);
     }
 
     @Test
     void delayedReportDoesNotSetTimeBack() {
         join("n1", "n2");
-        hear("n1", 7_000, NOW_MS);
-        hear("n2", 7_000, NOW_MS);
-        hear("n1", 10_000, NOW_MS + 1_000, NOW_MS);
+        receive("n1", 7_000, NOW_MS);
+        receive("n2", 7_000, NOW_MS);
+        receive("n1", 10_000, NOW_MS + 1_000, NOW_MS);
         assertThat(timeAfter(10_000)).hasValue(NOW_MS + 3_000);
-        hear("n1", 11_000, NOW_MS + 4_000, 0);
+        receive("n1", 11_000, NOW_MS + 4_000, 0);
         assertThat(timeAfter(11_000)).hasValue(NOW_MS + 4_000);
     }
 
     @Test
     void promptResponseOfAnotherLeaderConfirmsNoReading() {
         join("n1");
-        hear("n1", 0, NOW_MS - 3_000, 0);
-        hear("n1", 1_000, NOW_MS + 1_000, NOW_MS);
+        receive("n1", 0, NOW_MS - 3_000, 0);
+        receive("n1", 1_000, NOW_MS + 1_000, NOW_MS);
         assertThat(timeAfter(1_000)).isEmpty();
     }
 
     @Test
     void fallsBackToUnconfirmedReadings() {
         join("n1");
-        hear("n1", 6_000, NOW_MS, 0);
+        receive("n1", 6_000, NOW_MS, 0);
         assertThat(timeAfter(6_000)).hasValue(NOW_MS);
     }
 
@@ -110,37 +110,37 @@ class ClusterTimeTest {
     @Test
     void mayLagUntilMostReadingsAreConfirmed() {
         join("n1", "n2", "n3");
-        hear("n1", 6_000, NOW_MS - 1_600, 0);
-        hear("n2", 6_000, NOW_MS - 1_600, 0);
-        hear("n3", 6_000, NOW_MS);
+        receive("n1", 6_000, NOW_MS - 1_600, 0);
+        receive("n2", 6_000, NOW_MS - 1_600, 0);
+        receive("n3", 6_000, NOW_MS);
         assertThat(estimateAfter(6_000)).hasValue(new ClusterTime(NOW_MS - 1_600, 3_000));
-        hear("n2", 6_000, NOW_MS);
+        receive("n2", 6_000, NOW_MS);
         assertThat(estimateAfter(6_000)).hasValue(new ClusterTime(NOW_MS, ROUND_TRIP_MS));
     }
 
     @Test
     void mayLagByTheRoundTripOfAConfirmedReading() {
         join("n1");
-        hear("n1", 240, NOW_MS, 0);
-        hear("n1", 1_000, NOW_MS + 1_000, NOW_MS, 245);
+        receive("n1", 240, NOW_MS, 0);
+        receive("n1", 1_000, NOW_MS + 1_000, NOW_MS, 245);
         assertThat(estimateAfter(1_000)).hasValue(new ClusterTime(NOW_MS + 760, 245));
     }
 
     @Test
     void oneSlowNodeDoesNotWidenTheLag() {
         join("n1", "n2", "n3");
-        hear("n1", 0, NOW_MS - 240, 0);
-        hear("n1", 0, NOW_MS, NOW_MS - 240, 245);
-        hear("n2", 0, NOW_MS);
-        hear("n3", 0, NOW_MS);
+        receive("n1", 0, NOW_MS - 240, 0);
+        receive("n1", 0, NOW_MS, NOW_MS - 240, 245);
+        receive("n2", 0, NOW_MS);
+        receive("n3", 0, NOW_MS);
         assertThat(estimateAfter(0)).hasValue(new ClusterTime(NOW_MS, ROUND_TRIP_MS));
     }
 
     @Test
     void assumesTheLongestPromptRoundTripForAnOlderNode() {
         join("n1");
-        hear("n1", 0, NOW_MS, 0);
-        hear("n1", 1_000, NOW_MS + 1_000, NOW_MS, 0);
+        receive("n1", 0, NOW_MS, 0);
+        receive("n1", 1_000, NOW_MS + 1_000, NOW_MS, 0);
         assertThat(estimateAfter(1_000)).hasValue(new ClusterTime(NOW_MS + 1_000, 750));
     }
 
@@ -158,16 +158,16 @@ class ClusterTimeTest {
     }
 
     /// A report that got a prompt response, and the next one, which confirms that.
-    private void hear(String name, long afterMs, long clockMs) {
-        hear(name, afterMs, clockMs, 0);
-        hear(name, afterMs, clockMs, clockMs);
+    private void receive(String name, long afterMs, long clockMs) {
+        receive(name, afterMs, clockMs, 0);
+        receive(name, afterMs, clockMs, clockMs);
     }
 
-    private void hear(String name, long afterMs, long clockMs, long promptMs) {
-        hear(name, afterMs, clockMs, promptMs, ROUND_TRIP_MS);
+    private void receive(String name, long afterMs, long clockMs, long promptMs) {
+        receive(name, afterMs, clockMs, promptMs, ROUND_TRIP_MS);
     }
 
-    private void hear(String name, long afterMs, long clockMs, long promptMs, long roundTripMs) {
+    private void receive(String name, long afterMs, long clockMs, long promptMs, long roundTripMs) {
         observed =
                 observed.with(
                         NodeReport.of(

@@ -32,12 +32,12 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.ChangeStream;
-import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.TtlStatus;
 import io.kvasir.replication.ReplicaStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,7 +78,7 @@ class ConfirmationsTest {
     @Test
     void settlesRulesAfterAllPartitionsApplyThem() {
         TableEntry entry =
-                new TableEntry(TABLE.in(Table.State.ACTIVE).with(ExpiryStatus.ENABLING), "", 4, 4);
+                new TableEntry(TABLE.in(Table.State.ACTIVE).with(TtlStatus.ENABLING), "", 4, 4);
         Command settled = new Command.SettleRules(TABLE.name(), TABLE.id(), 4);
         assertThat(ruled(entry, List.of())).doesNotContain(settled);
         assertThat(ruled(entry, List.of(new RulesReport(KEYSPACE, 3, true))))

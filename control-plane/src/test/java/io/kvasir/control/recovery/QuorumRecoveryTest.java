@@ -35,7 +35,7 @@ class QuorumRecoveryTest {
     private ClusterState state = stateOf(heartbeat(0, WHOLE));
 
     @Test
-    void refusesWhileThereIsALeaderOrAQuorum() {
+    void rejectsWhileThereIsALeaderOrAQuorum() {
         assertThatThrownBy(() -> replace(P1, heartbeat(0, WHOLE), heartbeat(1, WHOLE)))
                 .hasMessageContaining("has a quorum");
         assertThatThrownBy(
@@ -62,7 +62,7 @@ class QuorumRecoveryTest {
         state = run(state, List.of(new Command.ConfirmFormed(state.partitions().firstKey())));
         assertThat(QuorumRecovery.isSource(snapshot(state, List.of()), P1)).isFalse();
         assertThat(state.partitions().values())
-                .noneMatch(each -> each.formation().startsFounders());
+                .noneMatch(each -> each.formation().startsInitialMembers());
     }
 
     @Test

@@ -2,9 +2,9 @@ package io.kvasir.control.service;
 
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import java.util.List;
@@ -30,7 +30,7 @@ final class LeadingLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<FenceResult> readFence() {
+    public CompletableFuture<ReadIndexResult> readBarrier() {
         throw new UnsupportedOperationException();
     }
 

@@ -149,16 +149,16 @@ class TableSizesTest {
         LiveCluster cluster = cluster(Level.TABLE_COUNTS, System::nanoTime);
         TableSizes sizes = new TableSizes(cluster);
         assertThat(sizes.of(TABLE).size()).isEmpty();
-        var asked = new FutureTask<>(() -> sizes.awaited(TABLE));
-        Thread asking = Thread.ofVirtual().start(asked);
-        while (asking.getState() != Thread.State.TIMED_WAITING) {
+        var requested = new FutureTask<>(() -> sizes.awaited(TABLE));
+        Thread requesting = Thread.ofVirtual().start(requested);
+        while (requesting.getState() != Thread.State.TIMED_WAITING) {
             Thread.onSpinWait();
         }
         cluster.recordReport(report(cluster.nowNanos(), new TableSize(8, 130)));
-        Table told = asked.get(1, TimeUnit.MINUTES);
-        assertThat(told.size()).contains(new TableSize(8, 130));
-        assertThat(told.index("global").orElseThrow().size()).contains(new TableSize(3, 40));
-        assertThat(told.index("local").orElseThrow().size()).contains(new TableSize(2, 20));
+        Table reported = requested.get(1, TimeUnit.MINUTES);
+        assertThat(reported.size()).contains(new TableSize(8, 130));
+        assertThat(reported.index("global").orElseThrow().size()).contains(new TableSize(3, 40));
+        assertThat(reported.index("local").orElseThrow().size()).contains(new TableSize(2, 20));
     }
 
     @Test

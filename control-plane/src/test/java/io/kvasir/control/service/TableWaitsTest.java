@@ -18,7 +18,6 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
-import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
@@ -27,6 +26,7 @@ import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.TableSize;
+import io.kvasir.model.table.TtlStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +113,7 @@ class TableWaitsTest {
                         state.get(),
                         new Command.SettleRules(NAME, entry.table().id(), entry.rulesVersion())));
         waits.changed();
-        assertThat(call.get(60, TimeUnit.SECONDS).expiry()).isEqualTo(ExpiryStatus.ENABLED);
+        assertThat(call.get(60, TimeUnit.SECONDS).expiry()).isEqualTo(TtlStatus.ENABLED);
     }
 
     @Test
@@ -125,7 +125,7 @@ class TableWaitsTest {
                         .table()
                         .with(Optional.of(new TableSize(TableWaits.TTL_ITEMS_MAX + 1, 1 << 20)));
         TableWaits waits = new TableWaits(() -> fail("waited for a state change"));
-        assertThat(waits.awaitTimeToLive(large).expiry()).isEqualTo(ExpiryStatus.ENABLING);
+        assertThat(waits.awaitTimeToLive(large).expiry()).isEqualTo(TtlStatus.ENABLING);
     }
 
     @Test
@@ -136,7 +136,7 @@ class TableWaitsTest {
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
                 var call = Context.current().withDeadlineAfter(20, TimeUnit.MILLISECONDS, timer)) {
             assertThat(call.call(() -> waits.awaitTimeToLive(table)).expiry())
-                    .isEqualTo(ExpiryStatus.ENABLING);
+                    .isEqualTo(TtlStatus.ENABLING);
         }
     }
 
@@ -145,17 +145,17 @@ class TableWaitsTest {
     void waitsForNewClusterToReachRequiredLevel() throws Exception {
         AtomicReference<ClusterState> state = new AtomicReference<>(at(Level.TABLE_RULES));
         TableWaits waits = new TableWaits(state::get);
-        FutureTask<Boolean> asked =
+        FutureTask<Boolean> requested =
                 new FutureTask<>(() -> {
                     waits.awaitLevel(Level.INDEXES);
                     return state.get().level().has(Level.INDEXES);
                 });
-        Thread asking = Thread.ofVirtual().start(asked);
-        while (asking.getState() != Thread.State.TIMED_WAITING) {
+        Thread requesting = Thread.ofVirtual().start(requested);
+        while (requesting.getState() != Thread.State.TIMED_WAITING) {
             Thread.onSpinWait();
         }
         state.set(at(Level.INDEXES));
         waits.changed();
-        assertThat(asked.get(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(requested.get(60, TimeUnit.SECONDS)).isTrue();
     }
 }

@@ -157,9 +157,11 @@ class ClusterStateTest {
     @Test
     void groupKeepsInitialMembersStageUntilOneIsReplaced() {
         PartitionId partition = new PartitionId(1);
-        List<ReplicaId> founders = List.of(replica(1, 1), replica(2, 1), replica(3, 1));
+        List<ReplicaId> initialMembers = List.of(replica(1, 1), replica(2, 1), replica(3, 1));
         ClusterState state =
-                done(ClusterState.EMPTY, new Command.CreatePartitions(halves(founders), MADE));
+                done(
+                        ClusterState.EMPTY,
+                        new Command.CreatePartitions(halves(initialMembers), MADE));
         assertThat(formation(state)).isEqualTo(Formation.PENDING);
         state = done(state, new Command.ConfirmFormed(partition));
         state = done(state, new Command.PreferLeader(partition, new NodeId("n2")));
@@ -169,7 +171,7 @@ class ClusterStateTest {
                         state,
                         new Command.ChangeReplicas(
                                 partition,
-                                founders,
+                                initialMembers,
                                 List.of(replica(1, 1), replica(2, 1), replica(4, 1)),
                                 Optional.of(new NodeId("n1"))));
         assertThat(formation(state)).isEqualTo(Formation.CHANGED);
@@ -180,7 +182,7 @@ class ClusterStateTest {
                         new Command.ChangeReplicas(
                                 partition,
                                 state.partition(partition).orElseThrow().replicas(),
-                                founders,
+                                initialMembers,
                                 Optional.empty()));
         assertThat(formation(StateCodec.snapshot(StateCodec.snapshot(state))))
                 .isEqualTo(Formation.CHANGED);

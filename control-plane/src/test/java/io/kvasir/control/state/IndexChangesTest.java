@@ -87,11 +87,11 @@ class IndexChangesTest {
         run(new Command.SettleRules(NAME, "id", entry().rulesVersion()));
     }
 
-    private static void assertRefused(Reply reply, String message) {
+    private static void assertRejected(Reply reply, String message) {
         assertThat(reply)
                 .isInstanceOfSatisfying(
                         Reply.Refused.class,
-                        refused -> assertThat(refused.failure().message()).contains(message));
+                        rejected -> assertThat(rejected.failure().message()).contains(message));
     }
 
     @Test
@@ -178,11 +178,11 @@ class IndexChangesTest {
         create(byMail());
         settle();
         IndexChange other = new IndexChange.Create(index("other", Index.Scope.GLOBAL, "x"));
-        assertRefused(change(other, new IndexChange.Delete("by-mail")), message);
+        assertRejected(change(other, new IndexChange.Delete("by-mail")), message);
         change(other);
-        assertRefused(change(new IndexChange.Delete("by-mail")), message);
+        assertRejected(change(new IndexChange.Delete("by-mail")), message);
         assertThat(change(new IndexChange.Delete("other"))).isInstanceOf(Reply.OfTable.class);
-        assertRefused(change(new IndexChange.Delete("other")), "Index is being deleted");
+        assertRejected(change(new IndexChange.Delete("other")), "Index is being deleted");
         Capacity capacity = new Capacity.OnDemand(5, 6);
         change(new IndexChange.Update("by-mail", capacity));
         assertThat(entry().table().index("by-mail").orElseThrow().capacity()).isEqualTo(capacity);
@@ -190,28 +190,28 @@ class IndexChangesTest {
 
     @Test
     void rejectsInvalidIndexNamingIndexAndLimit() {
-        assertRefused(create(index("a", Index.Scope.GLOBAL, "x")), "index name 'a' must have 3");
-        assertRefused(create(byMail(), byMail()), "Duplicate index name: by-mail");
-        assertRefused(
+        assertRejected(create(index("a", Index.Scope.GLOBAL, "x")), "index name 'a' must have 3");
+        assertRejected(create(byMail(), byMail()), "Duplicate index name: by-mail");
+        assertRejected(
                 create(index("five", Index.Scope.GLOBAL, "p", "a", "b", "c", "d", "e")),
                 "index 'five' has 5 attributes in its sort key; it must have 0 to 4");
-        assertRefused(
+        assertRejected(
                 create(index("twice", Index.Scope.GLOBAL, "a", "a")), "names an attribute twice");
-        assertRefused(
+        assertRejected(
                 create(index("local", Index.Scope.LOCAL, "mail", "city")),
                 "must have the table's partition key");
         List<Index> many =
                 IntStream.range(0, 21)
                         .mapToObj(i -> index("index" + i, Index.Scope.GLOBAL, "x"))
                         .toList();
-        assertRefused(create(many.toArray(Index[]::new)), "21 global indexes; the limit is 20");
+        assertRejected(create(many.toArray(Index[]::new)), "21 global indexes; the limit is 20");
         assertThat(state.tables()).isEmpty();
 
         create();
-        assertRefused(
+        assertRejected(
                 change(new IndexChange.Create(index("local", Index.Scope.LOCAL, "id", "city"))),
                 "local indexes can only be created with their table");
-        assertRefused(change(new IndexChange.Delete("none")), "the specified index: none");
+        assertRejected(change(new IndexChange.Delete("none")), "the specified index: none");
         Index number =
                 new Index(
                         "by-at",
@@ -223,7 +223,7 @@ class IndexChangesTest {
                         IndexProjection.include(Collections.nCopies(21, "x")),
                         Capacity.OnDemand.UNLIMITED,
                         Index.State.ACTIVE);
-        assertRefused(
+        assertRejected(
                 change(new IndexChange.Create(number)),
                 "key attribute 'at' has type N in one key and S in another");
         assertThat(entry().table().indexes()).isEmpty();
@@ -232,9 +232,9 @@ class IndexChangesTest {
     @Test
     void rejectsIndexesBeforeAllServersSupportThem() {
         state = atLevel(Level.TABLE_RULES);
-        assertRefused(create(byMail()), "level 5, but the cluster is at level 3");
+        assertRejected(create(byMail()), "level 5, but the cluster is at level 3");
         create();
-        assertRefused(
+        assertRejected(
                 change(new IndexChange.Create(byMail())), "level 5, but the cluster is at level 3");
     }
 

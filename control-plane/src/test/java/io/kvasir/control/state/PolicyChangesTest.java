@@ -39,8 +39,8 @@ class PolicyChangesTest {
     private Optional<ErrorCode> run(Command command) {
         Evaluation evaluation = Evaluator.evaluate(state, command);
         state = evaluation.after(state);
-        return evaluation.reply() instanceof Reply.Refused refused
-                ? Optional.of(refused.failure().code())
+        return evaluation.reply() instanceof Reply.Refused rejected
+                ? Optional.of(rejected.failure().code())
                 : Optional.empty();
     }
 

@@ -74,8 +74,9 @@ class SplitChangesTest {
         assertThat(order(Optional.of(CUT)))
                 .isInstanceOfSatisfying(
                         Reply.Refused.class,
-                        refused ->
-                                assertThat(refused.failure().code()).isEqualTo(ErrorCode.REJECTED));
+                        rejected ->
+                                assertThat(rejected.failure().code())
+                                        .isEqualTo(ErrorCode.REJECTED));
         submit(new Command.ConfirmFormed(PARENT));
         assertThat(order(Optional.of(CUT))).isInstanceOf(Reply.OfSplit.class);
     }

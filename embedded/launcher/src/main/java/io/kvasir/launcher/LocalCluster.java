@@ -5,7 +5,7 @@ import static io.kvasir.launcher.SettingsFile.quoted;
 import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,17 +32,17 @@ public final class LocalCluster {
     /// The directories that routers create in an archive without backups or exports.
     private static final Set<String> UNUSED_ARCHIVE = Set.of("maps", ".incoming");
 
-    private final Path folder;
+    private final Path directory;
     private final SequencedMap<String, ServerProcess> servers;
 
-    private LocalCluster(Path folder, SequencedMap<String, ServerProcess> servers) {
-        this.folder = folder;
+    private LocalCluster(Path directory, SequencedMap<String, ServerProcess> servers) {
+        this.directory = directory;
         this.servers = servers;
     }
 
     /// Opens the cluster in a directory; it has no servers if the directory contains none.
-    public static LocalCluster open(Path folder) {
-        Path absolute = folder.toAbsolutePath().normalize();
+    public static LocalCluster open(Path directory) {
+        Path absolute = directory.toAbsolutePath().normalize();
         SequencedMap<String, ServerProcess> servers = new LinkedHashMap<>();
         if (Files.isDirectory(absolute)) {
             for (Role role : Role.values()) {
@@ -57,27 +57,28 @@ public final class LocalCluster {
     /// Writes the directories and settings of a new cluster, without starting it.
     ///
     /// @throws InvalidArgumentException if the directory already contains a cluster
-    public static LocalCluster create(Path folder, LocalLayout layout, LoopbackPorts ports) {
-        LocalCluster before = open(folder);
+    public static LocalCluster create(Path directory, LocalLayout layout, LoopbackPorts ports) {
+        LocalCluster before = open(directory);
         if (!before.servers.isEmpty()) {
-            throw new InvalidArgumentException(before.folder + " already contains a cluster");
+            throw new InvalidArgumentException(before.directory + " already contains a cluster");
         }
         layout.settings(ports)
-                .forEach((name, settings) -> writeSettings(before.folder.resolve(name), settings));
-        return open(folder);
+                .forEach((name, settings) ->
+                        writeSettings(before.directory.resolve(name), settings));
+        return open(directory);
     }
 
-    private static void writeSettings(Path folder, SequencedMap<String, String> settings) {
+    private static void writeSettings(Path directory, SequencedMap<String, String> settings) {
         // A router stores only its cached partition map.
-        boolean stateless = folder.getFileName().toString().startsWith(Role.ROUTER.command());
+        boolean stateless = directory.getFileName().toString().startsWith(Role.ROUTER.command());
         settings.put(
                 stateless ? "map-cache" : "data",
-                quoted(folder.resolve(ServerProcess.DATA).toString()));
-        SettingsFile.in(folder).create(settings);
+                quoted(directory.resolve(ServerProcess.DATA).toString()));
+        SettingsFile.in(directory).create(settings);
     }
 
-    private static List<String> names(Path folder, Role role) {
-        try (Stream<Path> entries = Files.list(folder)) {
+    private static List<String> names(Path directory, Role role) {
+        try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(entry -> Files.exists(SettingsFile.in(entry).path()))
                     .map(entry -> entry.getFileName().toString())
                     .filter(name -> name.startsWith(role.command() + "-"))
@@ -88,8 +89,8 @@ public final class LocalCluster {
         }
     }
 
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     public Collection<ServerProcess> servers() {
@@ -122,7 +123,7 @@ public final class LocalCluster {
 
     /// The directory of the default archive.
     public Path archive() {
-        return folder.resolve("archive");
+        return directory.resolve("archive");
     }
 
     /// Gives routers without archives the archive `local` in [#archive()], from their next start.
@@ -171,14 +172,14 @@ public final class LocalCluster {
     /// must be stopped. The archive is kept, unless it has only copies of the map.
     public void delete() throws IOException {
         for (String name : servers.keySet()) {
-            FolderContent.delete(folder.resolve(name));
+            DirectoryContent.delete(directory.resolve(name));
         }
         if (Files.isDirectory(archive(), LinkOption.NOFOLLOW_LINKS)
                 && hasOnly(archive(), UNUSED_ARCHIVE)) {
-            FolderContent.delete(archive());
+            DirectoryContent.delete(archive());
         }
-        if (hasOnly(folder, Set.of())) {
-            Files.delete(folder);
+        if (hasOnly(directory, Set.of())) {
+            Files.delete(directory);
         }
     }
 
@@ -207,7 +208,7 @@ public final class LocalCluster {
     public void stopAll() {
         List<ServerProcess> reversed = new ArrayList<>(servers.values());
         Collections.reverse(reversed);
-        reversed.forEach(ServerProcess::askToStop);
+        reversed.forEach(ServerProcess::requestStop);
         reversed.forEach(server -> server.stop(STOP_TIMEOUT));
     }
 

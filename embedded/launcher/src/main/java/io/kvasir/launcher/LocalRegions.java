@@ -42,7 +42,7 @@ public record LocalRegions(SequencedMap<String, LocalCluster> clusters) {
     /// @throws InvalidArgumentException if there are more regions already, or new ones are needed
     ///   while servers run
     public LocalRegions extendTo(int count, LoopbackPorts ports) throws IOException {
-        Path root = first().folder();
+        Path root = first().directory();
         if (count < clusters.size()) {
             throw new InvalidArgumentException(
                     root
@@ -127,7 +127,7 @@ public record LocalRegions(SequencedMap<String, LocalCluster> clusters) {
     }
 
     public RegionLinks links() {
-        return new RegionLinks(first().folder());
+        return new RegionLinks(first().directory());
     }
 
     public List<ServerProcess> servers() {

@@ -41,7 +41,7 @@ public final class RegionLinks {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 100;
 
-    private final Path folder;
+    private final Path directory;
     private final Path desired;
     private final Path applied;
     private final BackgroundProcess process;
@@ -100,10 +100,10 @@ public final class RegionLinks {
 
     /// @param root the directory that was passed to [#create]
     public RegionLinks(Path root) {
-        folder = root.toAbsolutePath().normalize().resolve(DIRECTORY);
-        desired = folder.resolve("desired");
-        applied = folder.resolve("applied");
-        process = new BackgroundProcess("the process that serves " + folder, folder);
+        directory = root.toAbsolutePath().normalize().resolve(DIRECTORY);
+        desired = directory.resolve("desired");
+        applied = directory.resolve("applied");
+        process = new BackgroundProcess("the process that serves " + directory, directory);
     }
 
     /// Links the regions, and configures their routers for the next start. Existing links are
@@ -112,7 +112,7 @@ public final class RegionLinks {
             Path root, SequencedMap<String, LocalCluster> regions, LoopbackPorts ports)
             throws IOException {
         RegionLinks created = new RegionLinks(root);
-        Files.createDirectories(created.folder);
+        Files.createDirectories(created.directory);
         Map<List<String>, Integer> known =
                 created.links().stream().collect(Collectors.toMap(Link::key, Link::port));
         known.values().forEach(ports::keep);
@@ -134,7 +134,7 @@ public final class RegionLinks {
                     }
                 }
             });
-            Path file = Files.write(created.folder.resolve(from + ".yaml"), peers);
+            Path file = Files.write(created.directory.resolve(from + ".yaml"), peers);
             for (ServerProcess router : region.getValue().servers(Role.ROUTER)) {
                 router.change("dynamodb-region", from);
                 router.change("regions", file);
@@ -190,7 +190,7 @@ public final class RegionLinks {
         }
         try (FileChannel lock =
                         FileChannel.open(
-                                folder.resolve("lock"),
+                                directory.resolve("lock"),
                                 StandardOpenOption.CREATE,
                                 StandardOpenOption.WRITE);
                 var _ = lock.lock()) {
@@ -282,7 +282,8 @@ public final class RegionLinks {
         List<String> options = new ArrayList<>(TrialJvm.options());
         options.add("-XX:TieredStopAtLevel=1");
         List<String> command = new ArrayList<>(Build.present().command(options));
-        command.addAll(List.of(Build.MAIN_CLASS, "link", "serve", "--dir=" + folder.getParent()));
+        command.addAll(
+                List.of(Build.MAIN_CLASS, "link", "serve", "--dir=" + directory.getParent()));
         Process child = process.builder(command).start();
         await(() -> server().isPresent() || !child.isAlive());
         if (server().isEmpty()) {

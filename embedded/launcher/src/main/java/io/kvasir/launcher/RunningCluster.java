@@ -26,18 +26,20 @@ public final class RunningCluster implements AutoCloseable {
     /// Starts a new three-node cluster on free ports and waits until it is ready. For tests of
     /// clients.
     ///
-    /// @param folder an empty data directory
-    public static RunningCluster startNew(Path folder) throws IOException {
-        return startNew(folder, _ -> {});
+    /// @param directory an empty data directory
+    public static RunningCluster startNew(Path directory) throws IOException {
+        return startNew(directory, _ -> {});
     }
 
     /// @param configure changes each server's settings before it starts
-    public static RunningCluster startNew(Path folder, Consumer<ServerProcess> configure)
+    public static RunningCluster startNew(Path directory, Consumer<ServerProcess> configure)
             throws IOException {
-        FolderLock lock = FolderLock.take(folder);
+        DirectoryLock lock = DirectoryLock.take(directory);
         LocalCluster cluster =
                 LocalCluster.create(
-                        folder, LocalLayout.of(1, NODES, 1), new LoopbackPorts(new SecureRandom()));
+                        directory,
+                        LocalLayout.of(1, NODES, 1),
+                        new LoopbackPorts(new SecureRandom()));
         cluster.addArchive();
         cluster.servers().forEach(configure);
         RunningCluster started = start(cluster, lock);
@@ -66,12 +68,13 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     /// @param lock the data directory's lock, which is released last
-    public static RunningCluster start(LocalCluster cluster, FolderLock lock) throws IOException {
+    public static RunningCluster start(LocalCluster cluster, DirectoryLock lock)
+            throws IOException {
         return start(cluster, lock, Server.NODE);
     }
 
     /// @param node starts each storage node
-    public static RunningCluster start(LocalCluster cluster, FolderLock lock, Server<?> node)
+    public static RunningCluster start(LocalCluster cluster, DirectoryLock lock, Server<?> node)
             throws IOException {
         return start(cluster, lock, node, Map.of());
     }
@@ -79,7 +82,7 @@ public final class RunningCluster implements AutoCloseable {
     /// @param flags settings that apply to this start only
     static RunningCluster start(
             LocalCluster cluster,
-            FolderLock lock,
+            DirectoryLock lock,
             Server<?> node,
             Map<Role, Map<String, String>> flags)
             throws IOException {

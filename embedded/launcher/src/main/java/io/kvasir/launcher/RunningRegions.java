@@ -26,27 +26,27 @@ public final class RunningRegions implements AutoCloseable {
     /// Starts linked one-node clusters on free ports and waits until they are ready. They have the
     /// first `count` of [LocalRegions#NAMES].
     ///
-    /// @param folder an empty data directory
-    public static RunningRegions startNew(Path folder, int count) throws IOException {
-        return startNew(folder, count, _ -> {});
+    /// @param directory an empty data directory
+    public static RunningRegions startNew(Path directory, int count) throws IOException {
+        return startNew(directory, count, _ -> {});
     }
 
     /// @param configure changes each server's settings before it starts
-    public static RunningRegions startNew(Path folder, int count, Consumer<ServerProcess> configure)
-            throws IOException {
+    public static RunningRegions startNew(
+            Path directory, int count, Consumer<ServerProcess> configure) throws IOException {
         LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
-        LocalCluster.create(folder, LocalLayout.of(1, 1, 1), ports);
-        LocalRegions regions = LocalRegions.open(folder).extendTo(count, ports);
+        LocalCluster.create(directory, LocalLayout.of(1, 1, 1), ports);
+        LocalRegions regions = LocalRegions.open(directory).extendTo(count, ports);
         regions.clusters().values().forEach(LocalCluster::addArchive);
         regions.servers().forEach(configure);
-        return start(regions, FolderLock.take(folder), Server.NODE, Map.of());
+        return start(regions, DirectoryLock.take(directory), Server.NODE, Map.of());
     }
 
     /// @param lock the lock of the first region's directory
     /// @param flags settings that apply to this start only
     public static RunningRegions start(
             LocalRegions regions,
-            FolderLock lock,
+            DirectoryLock lock,
             Server<?> node,
             Map<Role, Map<String, String>> flags)
             throws IOException {
@@ -58,8 +58,8 @@ public final class RunningRegions implements AutoCloseable {
             }
             for (var region : regions.clusters().entrySet()) {
                 LocalCluster cluster = region.getValue();
-                FolderLock own =
-                        started.clusters.isEmpty() ? lock : FolderLock.take(cluster.folder());
+                DirectoryLock own =
+                        started.clusters.isEmpty() ? lock : DirectoryLock.take(cluster.directory());
                 started.clusters.put(
                         region.getKey(),
                         started.parts.add(RunningCluster.start(cluster, own, node, flags)));

@@ -46,7 +46,7 @@ public record Server<C>(String name, Function<Settings, C> parse, Start<C> start
     /// @throws io.kvasir.runtime.settings.SettingsException if a setting is unknown or invalid
     public AutoCloseable startWith(Settings settings) throws IOException {
         C config = parse.apply(settings);
-        settings.refuseUnknown();
+        settings.rejectUnknown();
         ProcessRecord.addSettings(name, settings);
         return start.start(config);
     }

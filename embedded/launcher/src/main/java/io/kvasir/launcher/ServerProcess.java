@@ -51,7 +51,7 @@ public final class ServerProcess {
 
     private final String name;
     private final Role role;
-    private final Path folder;
+    private final Path directory;
     private final SettingsFile settings;
     private final BackgroundProcess process;
     private volatile Launch launch = Launch.PLAIN;
@@ -59,12 +59,12 @@ public final class ServerProcess {
     /// Whether this object started the process and has not stopped or killed it since.
     private volatile boolean started;
 
-    ServerProcess(String name, Role role, Path folder) {
+    ServerProcess(String name, Role role, Path directory) {
         this.name = name;
         this.role = role;
-        this.folder = folder;
-        this.settings = SettingsFile.in(folder);
-        this.process = new BackgroundProcess(name, folder);
+        this.directory = directory;
+        this.settings = SettingsFile.in(directory);
+        this.process = new BackgroundProcess(name, directory);
     }
 
     public String name() {
@@ -98,7 +98,7 @@ public final class ServerProcess {
     }
 
     public Path data() {
-        return folder.resolve(DATA);
+        return directory.resolve(DATA);
     }
 
     public Path log() {
@@ -338,14 +338,14 @@ public final class ServerProcess {
     }
 
     /// Sends SIGTERM without waiting.
-    public void askToStop() {
+    public void requestStop() {
         started &= !isRunning();
         process.terminate();
     }
 
     /// Sends SIGTERM and waits; kills the process after the timeout.
     public void stop(Duration timeout) {
-        askToStop();
+        requestStop();
         if (!process.awaitExit(timeout)) {
             process.kill();
         }

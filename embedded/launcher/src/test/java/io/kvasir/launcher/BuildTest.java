@@ -14,27 +14,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BuildTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void sortsTheClassPathOfADistribution() throws IOException {
-        Path libraries = Files.createDirectory(folder.resolve("lib"));
+        Path libraries = Files.createDirectory(directory.resolve("lib"));
         for (String name : List.of("b.jar", "a.jar", "notes.txt")) {
             Files.createFile(libraries.resolve(name));
         }
 
         String jars = libraries.resolve("a.jar") + File.pathSeparator + libraries.resolve("b.jar");
-        assertThat(Build.in(folder)).isEqualTo(new Build(jars, jars, Optional.empty()));
+        assertThat(Build.in(directory)).isEqualTo(new Build(jars, jars, Optional.empty()));
     }
 
     @Test
     void appendsToolJarsOnlyForToolCommands() throws IOException {
         Path library =
-                Files.createFile(Files.createDirectory(folder.resolve("lib")).resolve("b.jar"));
+                Files.createFile(Files.createDirectory(directory.resolve("lib")).resolve("b.jar"));
         Path tool =
-                Files.createFile(Files.createDirectory(folder.resolve("tools")).resolve("a.jar"));
+                Files.createFile(
+                        Files.createDirectory(directory.resolve("tools")).resolve("a.jar"));
 
-        Build build = Build.in(folder);
+        Build build = Build.in(directory);
 
         assertThat(build.command(List.of())).endsWith("-cp", library.toString());
         assertThat(build.toolCommand(List.of()))
@@ -43,9 +44,9 @@ class BuildTest {
 
     @Test
     void rejectsADirectoryWithoutLibraries() {
-        assertThatThrownBy(() -> Build.in(folder))
+        assertThatThrownBy(() -> Build.in(directory))
                 .isInstanceOf(InvalidArgumentException.class)
-                .hasMessageContaining(folder.toString())
+                .hasMessageContaining(directory.toString())
                 .hasMessageContaining("lib");
     }
 }

@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalClusterTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void reopensAClusterFromItsDirectory() {
         LocalCluster made =
                 LocalCluster.create(
-                        folder, LocalLayout.of(3, 4, 2), new LoopbackPorts(new Random(1)));
+                        directory, LocalLayout.of(3, 4, 2), new LoopbackPorts(new Random(1)));
 
-        LocalCluster found = LocalCluster.open(folder);
+        LocalCluster found = LocalCluster.open(directory);
 
         assertThat(found.servers())
                 .extracting(ServerProcess::name)
@@ -45,7 +45,7 @@ class LocalClusterTest {
     void assignsDistinctPorts() {
         LocalCluster cluster =
                 LocalCluster.create(
-                        folder, LocalLayout.of(3, 3, 1), new LoopbackPorts(new Random(1)));
+                        directory, LocalLayout.of(3, 3, 1), new LoopbackPorts(new Random(1)));
 
         assertThat(cluster.servers())
                 .extracting(server -> server.setting("http-port"))
@@ -66,13 +66,13 @@ class LocalClusterTest {
     @Test
     void deletesOnlyServerDirectories() throws IOException {
         LocalLayout layout = LocalLayout.of(1, 1, 1);
-        Path own = folder.resolve("own");
+        Path own = directory.resolve("own");
         LocalCluster.create(own, layout, new LoopbackPorts(new Random(1))).delete();
         assertThat(own).doesNotExist();
 
-        Path notes = Files.writeString(folder.resolve("notes"), "mine");
-        LocalCluster.create(folder, layout, new LoopbackPorts(new Random(1))).delete();
-        assertThat(folder)
+        Path notes = Files.writeString(directory.resolve("notes"), "mine");
+        LocalCluster.create(directory, layout, new LoopbackPorts(new Random(1))).delete();
+        assertThat(directory)
                 .isDirectoryContaining(notes::equals)
                 .isDirectoryNotContaining("glob:**-1");
     }
@@ -81,19 +81,21 @@ class LocalClusterTest {
     void changesASettingForTheNextStart() {
         LocalCluster cluster =
                 LocalCluster.create(
-                        folder, LocalLayout.of(1, 1, 1), new LoopbackPorts(new Random(1)));
+                        directory, LocalLayout.of(1, 1, 1), new LoopbackPorts(new Random(1)));
         ServerProcess router = cluster.servers(Role.ROUTER).getFirst();
 
         router.change("grpc-port", "7400");
 
-        assertThat(LocalCluster.open(folder).endpoints()).containsExactly("127.0.0.1:7400");
+        assertThat(LocalCluster.open(directory).endpoints()).containsExactly("127.0.0.1:7400");
     }
 
     @Test
     void readsAndReplacesSettingsInAnyYamlStyle() throws IOException {
         ServerProcess router =
                 LocalCluster.create(
-                                folder, LocalLayout.of(1, 1, 1), new LoopbackPorts(new Random(1)))
+                                directory,
+                                LocalLayout.of(1, 1, 1),
+                                new LoopbackPorts(new Random(1)))
                         .server("router-1");
         Files.writeString(
                 router.settings(),
@@ -124,11 +126,13 @@ class LocalClusterTest {
 
     @Test
     void rejectsASecondClusterInADirectory() {
-        LocalCluster.create(folder, LocalLayout.of(1, 1, 1), new LoopbackPorts(new Random(1)));
+        LocalCluster.create(directory, LocalLayout.of(1, 1, 1), new LoopbackPorts(new Random(1)));
 
         assertThatThrownBy(() ->
                         LocalCluster.create(
-                                folder, LocalLayout.of(1, 1, 1), new LoopbackPorts(new Random(1))))
+                                directory,
+                                LocalLayout.of(1, 1, 1),
+                                new LoopbackPorts(new Random(1))))
                 .isInstanceOf(InvalidArgumentException.class);
     }
 

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 class LocalRegionsTest {
     private final LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private LocalRegions create(int count) throws IOException {
-        LocalCluster.create(folder, LocalLayout.of(1, 1, 1), ports);
-        return LocalRegions.open(folder).extendTo(count, ports);
+        LocalCluster.create(directory, LocalLayout.of(1, 1, 1), ports);
+        return LocalRegions.open(directory).extendTo(count, ports);
     }
 
     @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProcessIdentityIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Process other;
 
     @BeforeEach
@@ -28,9 +28,9 @@ class ProcessIdentityIT {
     @Test
     void isRunningUntilTheProcessExits() throws InterruptedException {
         ProcessIdentity identity = ProcessIdentity.running(other.pid()).orElseThrow();
-        identity.write(folder.resolve("pid"));
+        identity.write(directory.resolve("pid"));
 
-        assertThat(ProcessIdentity.read(folder.resolve("pid"))).contains(identity);
+        assertThat(ProcessIdentity.read(directory.resolve("pid"))).contains(identity);
         assertThat(identity.isRunning()).isTrue();
 
         other.destroyForcibly();
@@ -40,8 +40,8 @@ class ProcessIdentityIT {
 
     @Test
     void neverKillsAProcessWithAReusedPid() {
-        new ProcessIdentity(other.pid(), "another boot:12345").write(folder.resolve("pid"));
-        ServerProcess server = new ServerProcess("node-1", Role.NODE, folder);
+        new ProcessIdentity(other.pid(), "another boot:12345").write(directory.resolve("pid"));
+        ServerProcess server = new ServerProcess("node-1", Role.NODE, directory);
 
         assertThat(server.isRunning()).isFalse();
         server.kill();
@@ -51,8 +51,8 @@ class ProcessIdentityIT {
 
     @Test
     void ignoresAForeignPidFile() throws IOException {
-        java.nio.file.Files.writeString(folder.resolve("pid"), "garbage\n");
+        java.nio.file.Files.writeString(directory.resolve("pid"), "garbage\n");
 
-        assertThat(ProcessIdentity.read(folder.resolve("pid"))).isEmpty();
+        assertThat(ProcessIdentity.read(directory.resolve("pid"))).isEmpty();
     }
 }

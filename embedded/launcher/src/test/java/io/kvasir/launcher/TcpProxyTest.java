@@ -27,8 +27,8 @@ class TcpProxyTest {
                 proxy.cut(true);
                 assertThat(client.getInputStream().read()).isEqualTo(-1);
             }
-            try (Socket refused = new Socket(HOST, proxy.port())) {
-                assertThat(refused.getInputStream().read()).isEqualTo(-1);
+            try (Socket rejected = new Socket(HOST, proxy.port())) {
+                assertThat(rejected.getInputStream().read()).isEqualTo(-1);
             }
 
             proxy.cut(false);

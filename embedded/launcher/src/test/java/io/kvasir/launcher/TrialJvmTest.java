@@ -9,17 +9,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class TrialJvmTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void requestsHugePagesOnlyIfAvailable() throws IOException {
         assertThat(TrialJvm.hasHugePages(setting("always [madvise] never"))).isTrue();
         assertThat(TrialJvm.hasHugePages(setting("[always] madvise never"))).isTrue();
         assertThat(TrialJvm.hasHugePages(setting("always madvise [never]"))).isFalse();
-        assertThat(TrialJvm.hasHugePages(folder.resolve("missing"))).isFalse();
+        assertThat(TrialJvm.hasHugePages(directory.resolve("missing"))).isFalse();
     }
 
     private Path setting(String words) throws IOException {
-        return Files.writeString(folder.resolve("enabled"), words + "\n");
+        return Files.writeString(directory.resolve("enabled"), words + "\n");
     }
 }

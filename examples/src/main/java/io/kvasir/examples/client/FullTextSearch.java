@@ -61,11 +61,11 @@ public final class FullTextSearch implements AutoCloseable {
     /// The sequence number of the last indexed change, by shard.
     private final Map<String, String> positions = new TreeMap<>();
 
-    /// @param folder the index's directory, which only one process may use at a time
-    public FullTextSearch(KvasirClient client, Path folder) throws IOException {
+    /// @param dir the index's directory, which only one process may use at a time
+    public FullTextSearch(KvasirClient client, Path dir) throws IOException {
         this.client = client;
         notes = client.table(NOTES, Note.class);
-        directory = FSDirectory.open(folder);
+        directory = FSDirectory.open(dir);
         boolean isNew = !DirectoryReader.indexExists(directory);
         writer = new IndexWriter(directory, new IndexWriterConfig(analyzer));
         if (isNew) {

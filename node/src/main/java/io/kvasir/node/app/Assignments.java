@@ -8,9 +8,9 @@ import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.assignment.Desired;
-import io.kvasir.node.assignment.MergeOrder;
+import io.kvasir.node.assignment.MergeCommand;
 import io.kvasir.node.assignment.Origin;
-import io.kvasir.node.assignment.SplitOrder;
+import io.kvasir.node.assignment.SplitCommand;
 import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.proto.ClusterCodec;
@@ -38,15 +38,15 @@ final class Assignments {
     private static final Logger LOG = LoggerFactory.getLogger(Assignments.class);
     private static final String FILE = "assignments.pb";
 
-    private final DataDirectory folder;
+    private final DataDirectory directory;
     private HeartbeatResponse kept;
     private @Nullable HeartbeatResponse fresh;
     private long freshNanos;
     private volatile Map<NodeId, Node> nodes;
 
-    Assignments(DataDirectory folder) {
-        this.folder = folder;
-        this.kept = folder.read(FILE).map(Assignments::parse).orElse(empty());
+    Assignments(DataDirectory directory) {
+        this.directory = directory;
+        this.kept = directory.read(FILE).map(Assignments::parse).orElse(empty());
         this.nodes = nodes(kept);
     }
 
@@ -81,7 +81,7 @@ final class Assignments {
         kept = response;
         if (changed) {
             nodes = nodes(response);
-            folder.write(FILE, response.toByteArray());
+            directory.write(FILE, response.toByteArray());
         }
     }
 
@@ -181,16 +181,16 @@ final class Assignments {
         return rules;
     }
 
-    private static MergeOrder merge(io.kvasir.proto.internal.v1.MergeOrder wire) {
-        return new MergeOrder(
+    private static MergeCommand merge(io.kvasir.proto.internal.v1.MergeOrder wire) {
+        return new MergeCommand(
                 new Epoch(wire.getEpoch()),
                 ClusterCodec.fromWire(wire.getRight()),
                 wire.getBytesMax(),
                 wire.getAbandon());
     }
 
-    private static SplitOrder split(io.kvasir.proto.internal.v1.SplitOrder wire) {
-        return new SplitOrder(
+    private static SplitCommand split(io.kvasir.proto.internal.v1.SplitOrder wire) {
+        return new SplitCommand(
                 new PartitionId(wire.getChild()),
                 new Epoch(wire.getEpoch()),
                 wire.getAt().isEmpty()

@@ -22,14 +22,14 @@ final class CatchUpProbe implements Page.Source {
 
     private static final int NAMED_MAX = 5;
 
-    private static final CompletableFuture<Long> NOT_ASKED =
+    private static final CompletableFuture<Long> NOT_REQUESTED =
             CompletableFuture.failedFuture(
                     new IllegalStateException("ReadIndex not yet requested"));
 
     private final Replicas replicas;
     private final Supplier<Optional<String>> notReady;
     private final Supplier<OptionalInt> underReplicated;
-    private final Supplier<Set<PartitionId>> absorbed;
+    private final Supplier<Set<PartitionId>> merged;
 
     /// The partitions found on disk, each with the index it must apply: its leader's applied index
     /// at the time of the query.
@@ -41,19 +41,19 @@ final class CatchUpProbe implements Page.Source {
     /// @param notReady the reason why the node does not serve at all; empty if it does
     /// @param underReplicated the number of under-replicated partitions in the cluster, including
     ///   any that this node lost; empty while unknown
-    /// @param absorbed partitions merged into others, possibly while the node was down; they no
+    /// @param merged partitions merged into others, possibly while the node was down; they no
     ///   longer have a leader, and the others hold their data
     CatchUpProbe(
             Replicas replicas,
             Supplier<Optional<String>> notReady,
             Supplier<OptionalInt> underReplicated,
-            Supplier<Set<PartitionId>> absorbed) {
+            Supplier<Set<PartitionId>> merged) {
         this.replicas = replicas;
         this.notReady = notReady;
         this.underReplicated = underReplicated;
-        this.absorbed = absorbed;
+        this.merged = merged;
         for (Replica replica : replicas.all()) {
-            behind.put(replica.partition(), NOT_ASKED);
+            behind.put(replica.partition(), NOT_REQUESTED);
         }
     }
 
@@ -74,7 +74,7 @@ final class CatchUpProbe implements Page.Source {
         if (isBack) {
             return Optional.empty();
         }
-        behind.keySet().removeAll(absorbed.get());
+        behind.keySet().removeAll(merged.get());
         behind.entrySet().removeIf(this::hasCaughtUp);
         OptionalInt lacking = underReplicated.get();
         if (!behind.isEmpty()) {

@@ -2,7 +2,7 @@ package io.kvasir.node.app;
 
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
-import io.kvasir.node.service.OwnCluster;
+import io.kvasir.node.service.ClusterIdCheck;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import java.util.Optional;
@@ -14,18 +14,18 @@ import org.slf4j.LoggerFactory;
 final class ClusterMembership {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
 
-    private final DataDirectory folder;
-    private final OwnCluster own;
+    private final DataDirectory directory;
+    private final ClusterIdCheck own;
     private volatile Level level;
     private boolean warned;
 
-    ClusterMembership(DataDirectory folder) {
-        this.folder = folder;
-        this.own = new OwnCluster(folder.cluster());
-        this.level = folder.level();
+    ClusterMembership(DataDirectory directory) {
+        this.directory = directory;
+        this.own = new ClusterIdCheck(directory.cluster());
+        this.level = directory.level();
     }
 
-    OwnCluster cluster() {
+    ClusterIdCheck cluster() {
         return own;
     }
 
@@ -34,33 +34,33 @@ final class ClusterMembership {
         return level;
     }
 
-    void tell(HeartbeatRequest.Builder report) {
+    void report(HeartbeatRequest.Builder report) {
         report.setLevel(Level.OF_BUILD.value()).setCluster(own.named());
     }
 
     /// Whether the response comes from this node's cluster; assignments from any other must be
     /// ignored. A raised feature version is durable when this returns.
-    boolean isOwn(HeartbeatResponse answer) {
-        Optional<ClusterId> known = folder.cluster();
-        if (answer.getCluster() == 0 || (known.isPresent() && isOther(known.get(), answer))) {
+    boolean isOwn(HeartbeatResponse response) {
+        Optional<ClusterId> known = directory.cluster();
+        if (response.getCluster() == 0 || (known.isPresent() && isOther(known.get(), response))) {
             boolean isOwn = known.isEmpty();
             if (!isOwn && !warned) {
                 LOG.error(
                         "cluster mismatch: this node belongs to {}, the control plane to {};"
                                 + " ignoring its assignments: check the setting control-planes",
                         known.get(),
-                        answer.getCluster() == 0
+                        response.getCluster() == 0
                                 ? "a cluster without an id"
-                                : new ClusterId(answer.getCluster()));
+                                : new ClusterId(response.getCluster()));
             }
             warned = !isOwn;
             return isOwn;
         }
-        Level told = Level.ofWire(answer.getLevel());
-        if (known.isEmpty() || told.compareTo(level) > 0) {
-            ClusterId cluster = new ClusterId(answer.getCluster());
-            folder.join(cluster, told);
-            level = told;
+        Level reported = Level.ofWire(response.getLevel());
+        if (known.isEmpty() || reported.compareTo(level) > 0) {
+            ClusterId cluster = new ClusterId(response.getCluster());
+            directory.join(cluster, reported);
+            level = reported;
             own.joined(cluster);
             LOG.info("cluster {} is at level {}", cluster, level);
         }
@@ -68,7 +68,7 @@ final class ClusterMembership {
         return true;
     }
 
-    private static boolean isOther(ClusterId known, HeartbeatResponse answer) {
-        return known.value() != answer.getCluster();
+    private static boolean isOther(ClusterId known, HeartbeatResponse response) {
+        return known.value() != response.getCluster();
     }
 }

@@ -35,7 +35,7 @@ final class ControlPlaneLink implements AutoCloseable {
     ///
     /// @return empty if no control plane responded, or if it rejected the node
     Optional<HeartbeatResponse> report(HeartbeatRequest.Builder report) {
-        long askedNanos = System.nanoTime();
+        long requestedNanos = System.nanoTime();
         HeartbeatRequest request = clockReports.stamp(report, wallClock.millis());
         try {
             HeartbeatResponse response =
@@ -43,7 +43,7 @@ final class ControlPlaneLink implements AutoCloseable {
                             ControlPlaneGrpc.getHeartbeatMethod(),
                             request,
                             HeartbeatLimits.TIMEOUT);
-            clockReports.received(request, System.nanoTime() - askedNanos);
+            clockReports.received(request, System.nanoTime() - requestedNanos);
             if (!reachable) {
                 LOG.info("the control plane is reachable again");
             }

@@ -21,14 +21,14 @@ final class CpuLoad {
 
     private final DoubleSupplier loadSinceLastSample;
     private final LongSupplier nanoTime;
-    private long askedAt;
+    private long requestedAt;
     private double load = Double.NaN;
 
     /// @param loadSinceLastSample 0 to 1; negative if unknown
     CpuLoad(DoubleSupplier loadSinceLastSample, LongSupplier nanoTime) {
         this.loadSinceLastSample = loadSinceLastSample;
         this.nanoTime = nanoTime;
-        this.askedAt = nanoTime.getAsLong();
+        this.requestedAt = nanoTime.getAsLong();
         double _ = loadSinceLastSample.getAsDouble();
     }
 
@@ -39,9 +39,9 @@ final class CpuLoad {
     /// The load from 0 to 1; empty until there is a valid sample.
     synchronized OptionalDouble recent() {
         long now = nanoTime.getAsLong();
-        long interval = now - askedAt;
+        long interval = now - requestedAt;
         if (interval >= INTERVAL_MIN.toNanos()) {
-            askedAt = now;
+            requestedAt = now;
             note(loadSinceLastSample.getAsDouble(), interval);
         }
         return Double.isNaN(load) ? OptionalDouble.empty() : OptionalDouble.of(load);

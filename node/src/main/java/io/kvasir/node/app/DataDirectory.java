@@ -54,7 +54,7 @@ final class DataDirectory implements AutoCloseable {
             Files.createDirectories(root);
             FileChannel lock = lock(root);
             try {
-                DurableFiles.syncFolder(root);
+                DurableFiles.syncDirectory(root);
                 Properties identity = identity(root, node, random);
                 return new DataDirectory(root, lock, identity);
             } catch (IOException | RuntimeException e) {
@@ -70,13 +70,13 @@ final class DataDirectory implements AutoCloseable {
         FileChannel channel =
                 FileChannel.open(
                         root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        @Nullable FileLock held;
+        @Nullable FileLock lock;
         try {
-            held = channel.tryLock();
+            lock = channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            held = null;
+            lock = null;
         }
-        if (held == null) {
+        if (lock == null) {
             channel.close();
             throw new IllegalStateException(
                     "the data directory " + root + " is in use by another node");
@@ -147,11 +147,11 @@ final class DataDirectory implements AutoCloseable {
         return identity.containsKey(RAFT_PORT) && !holdsAnything(raft(root));
     }
 
-    private static boolean holdsAnything(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    private static boolean holdsAnything(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
             return false;
         }
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             return entries.iterator().hasNext();
         }
     }

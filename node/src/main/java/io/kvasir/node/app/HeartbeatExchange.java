@@ -72,9 +72,9 @@ final class HeartbeatExchange {
                         .setDiskFreeBytes(disk.freeBytes())
                         .setTls(tls.status())
                         .setServer(inspection.server())
-                        .setReplicasRoom(replicas.room());
+                        .setReplicasRoom(replicas.replicaCapacity());
         CpuLoad.MACHINE.recent().ifPresent(report::setCpuLoad);
-        membership.tell(report);
+        membership.report(report);
         if (withInventory) {
             report.setInventory(RecoveryReports.inventory(replicas, assignments));
         }

@@ -40,14 +40,14 @@ final class LeadershipTransfers {
     private final ReplicaId self;
     private final Replicas replicas;
     private final MoveSteps moves;
-    private final ConcurrentMap<PartitionId, Last> last = new ConcurrentHashMap<>();
-    private final Map<PartitionId, Led> led = new HashMap<>();
+    private final ConcurrentMap<PartitionId, LastTransfer> last = new ConcurrentHashMap<>();
+    private final Map<PartitionId, LeadingSince> led = new HashMap<>();
 
     /// The start time of a partition's last transfer, and the number of consecutive failures.
-    private record Last(long begunNanos, int failures) {}
+    private record LastTransfer(long begunNanos, int failures) {}
 
     /// The time at which this replica was first seen leading in a term.
-    private record Led(long term, long sinceNanos) {}
+    private record LeadingSince(long term, long sinceNanos) {}
 
     LeadershipTransfers(ReplicaId self, Replicas replicas, MoveSteps moves) {
         this.self = self;
@@ -59,11 +59,11 @@ final class LeadershipTransfers {
     void note(long nowNanos) {
         for (Replica replica : replicas.all()) {
             Leadership now = replica.leadership();
-            Led before = led.get(replica.partition());
+            LeadingSince before = led.get(replica.partition());
             if (!now.ready()) {
                 led.remove(replica.partition());
             } else if (before == null || before.term() != now.term()) {
-                led.put(replica.partition(), new Led(now.term(), nowNanos));
+                led.put(replica.partition(), new LeadingSince(now.term(), nowNanos));
             }
         }
     }
@@ -75,13 +75,13 @@ final class LeadershipTransfers {
     }
 
     boolean hasLedLongEnough(PartitionId partition, long nowNanos) {
-        Led since = led.get(partition);
+        LeadingSince since = led.get(partition);
         return since != null && nowNanos - since.sinceNanos() >= LED_NANOS_MIN;
     }
 
     /// Whether the backoff after the partition's last transfer has elapsed.
     boolean hasPaused(PartitionId partition, long nowNanos) {
-        Last one = last.get(partition);
+        LastTransfer one = last.get(partition);
         return one == null
                 || nowNanos - one.begunNanos()
                         >= PAUSE_NANOS << Math.min(one.failures(), DOUBLINGS_MAX);
@@ -102,7 +102,9 @@ final class LeadershipTransfers {
 
     CompletableFuture<?> begin(Replica replica, ReplicaId to, long nowNanos) {
         PartitionId partition = replica.partition();
-        last.compute(partition, (_, one) -> new Last(nowNanos, one == null ? 0 : one.failures()));
+        last.compute(
+                partition,
+                (_, one) -> new LastTransfer(nowNanos, one == null ? 0 : one.failures()));
         LOG.info("partition {}: transferring leadership to {}", partition, to);
         moves.reached(Step.HANDING, partition);
         return replica.log()
@@ -111,14 +113,15 @@ final class LeadershipTransfers {
                     switch (result) {
                         case MembershipResult.Done _ -> {
                             last.computeIfPresent(
-                                    partition, (_, one) -> new Last(one.begunNanos(), 0));
+                                    partition, (_, one) -> new LastTransfer(one.begunNanos(), 0));
                             LOG.info("partition {}: leadership transfer done", partition);
                             moves.reached(Step.HANDED, partition);
                         }
                         case MembershipResult.NotDone(String reason) -> {
                             last.computeIfPresent(
                                     partition,
-                                    (_, one) -> new Last(one.begunNanos(), one.failures() + 1));
+                                    (_, one) ->
+                                            new LastTransfer(one.begunNanos(), one.failures() + 1));
                             LOG.info(
                                     "partition {}: leadership transfer not done: {}",
                                     partition,

@@ -33,7 +33,7 @@ final class NodeMetrics {
                 .description("Replicas quarantined because of corruption")
                 .strongReference(true)
                 .register(registry);
-        Gauge.builder("kvasir.node.replicas.room", replicas, Replicas::room)
+        Gauge.builder("kvasir.node.replicas.room", replicas, Replicas::replicaCapacity)
                 .description("Additional replicas that fit in this node's memory")
                 .strongReference(true)
                 .register(registry);

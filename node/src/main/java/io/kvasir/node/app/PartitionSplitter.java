@@ -4,7 +4,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.assignment.Desired;
-import io.kvasir.node.assignment.SplitOrder;
+import io.kvasir.node.assignment.SplitCommand;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.count.Counts;
 import io.kvasir.node.partition.format.KeyRanges;
@@ -51,7 +51,7 @@ final class PartitionSplitter {
     void forgetOthers(Collection<Desired> desired) {
         Set<PartitionId> children = new HashSet<>();
         for (Desired wanted : desired) {
-            wanted.split().map(SplitOrder::child).ifPresent(children::add);
+            wanted.split().map(SplitCommand::child).ifPresent(children::add);
         }
         prepared.retainAll(children);
     }
@@ -59,7 +59,7 @@ final class PartitionSplitter {
     /// Flushes ahead of a split, so that less remains to flush while writers are blocked.
     void prepare(Desired wanted) {
         PartitionId partition = wanted.partition().id();
-        Optional<SplitOrder> split = wanted.split();
+        Optional<SplitCommand> split = wanted.split();
         Replica replica = replicas.get(partition);
         if (split.isPresent() && replica != null && prepared.add(split.get().child())) {
             background.execute(() -> {
@@ -72,26 +72,26 @@ final class PartitionSplitter {
         }
     }
 
-    void begin(PartitionId partition, SplitOrder order) {
-        if (replicas.room() == 0) {
-            work.warnOnce(partition, PartitionWork.NO_ROOM);
+    void begin(PartitionId partition, SplitCommand command) {
+        if (replicas.replicaCapacity() == 0) {
+            work.warnOnce(partition, PartitionWork.NO_CAPACITY);
             return;
         }
         work.begin(
                 partition,
                 replica ->
-                        CompletableFuture.supplyAsync(() -> cut(replica, order), background)
+                        CompletableFuture.supplyAsync(() -> cut(replica, command), background)
                                 .thenCompose(at ->
                                         at.isEmpty()
                                                 ? CompletableFuture.completedFuture(false)
-                                                : split(replica, order, at.get())));
+                                                : split(replica, command, at.get())));
     }
 
-    private Optional<Bytes> cut(Replica replica, SplitOrder order) {
+    private Optional<Bytes> cut(Replica replica, SplitCommand command) {
         try {
             Optional<Bytes> at =
-                    order.at()
-                            .or(() -> order.byLoad() ? loadMiddle(replica) : Optional.empty())
+                    command.at()
+                            .or(() -> command.byLoad() ? loadMiddle(replica) : Optional.empty())
                             .or(() -> SizeMidpoint.of(replica.store(), replica.state().range()));
             if (at.isEmpty()) {
                 work.warnOnce(replica.partition(), "there is no key to split it at");
@@ -99,7 +99,7 @@ final class PartitionSplitter {
                         replica.proposer()
                                 .submit(
                                         SystemCommand.fence((state, nowMs, view) ->
-                                                Splits.giveUp(state, order.epoch())));
+                                                Splits.giveUp(state, command.epoch())));
             }
             return at;
         } catch (CorruptionException e) {
@@ -118,7 +118,7 @@ final class PartitionSplitter {
                 .filter(key -> range.contains(key) && !range.start().equals(key));
     }
 
-    private CompletableFuture<Boolean> split(Replica replica, SplitOrder order, Bytes at) {
+    private CompletableFuture<Boolean> split(Replica replica, SplitCommand command, Bytes at) {
         LOG.info("partition {}: splitting at {}", replica.partition(), at);
         List<Member> peers = replica.status().members();
         double share =
@@ -136,9 +136,9 @@ final class PartitionSplitter {
                                     Function<Bytes, @Nullable Bytes> view) {
                                 return Splits.split(
                                         state,
-                                        order.epoch(),
+                                        command.epoch(),
                                         at,
-                                        order.child(),
+                                        command.child(),
                                         peers,
                                         Counts.split(state, at, share, view),
                                         replicas.level());

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class PartitionWork {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionWork.class);
 
-    static final String NO_ROOM =
+    static final String NO_CAPACITY =
             "this node has no memory for one more replica: raise its heap (KVASIR_HEAP), or"
                     + " assign it fewer replicas";
 
@@ -68,6 +68,6 @@ final class PartitionWork {
 
     /// Runs a ReadIndex round, so that followers learn the commit index before the next heartbeat.
     static CompletableFuture<Boolean> propagateCommit(Replica replica, boolean done) {
-        return replica.log().readFence().thenApply(_ -> done);
+        return replica.log().readBarrier().thenApply(_ -> done);
     }
 }

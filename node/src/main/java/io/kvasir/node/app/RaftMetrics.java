@@ -1,8 +1,8 @@
 package io.kvasir.node.app;
 
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicationMetrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 /// Raft metrics aggregated over all partitions.
 final class RaftMetrics implements ReplicationMetrics {
     private final Timer committed;
-    private final Counter refused;
+    private final Counter rejected;
     private final Counter unknown;
-    private final Timer fences;
-    private final Counter fencesFailed;
-    private final DistributionSummary fenceCalls;
+    private final Timer barriers;
+    private final Counter barriersFailed;
+    private final DistributionSummary barrierCalls;
     private final DistributionSummary heartbeats;
     private final DistributionSummary coalescedAppends;
     private final Timer applies;
@@ -31,11 +31,11 @@ final class RaftMetrics implements ReplicationMetrics {
 
     RaftMetrics(MeterRegistry registry) {
         committed = histogram(registry, "kvasir.raft.append", "From append to commit and apply");
-        refused = registry.counter("kvasir.raft.append.refused");
+        rejected = registry.counter("kvasir.raft.append.refused");
         unknown = registry.counter("kvasir.raft.append.unknown");
-        fences = histogram(registry, "kvasir.raft.read.fence", "Latency of successful ReadIndex");
-        fencesFailed = registry.counter("kvasir.raft.read.fence.failed");
-        fenceCalls =
+        barriers = histogram(registry, "kvasir.raft.read.fence", "Latency of successful ReadIndex");
+        barriersFailed = registry.counter("kvasir.raft.read.fence.failed");
+        barrierCalls =
                 DistributionSummary.builder("kvasir.raft.read.fence.calls")
                         .description("Reads that shared one ReadIndex round")
                         .register(registry);
@@ -76,22 +76,22 @@ final class RaftMetrics implements ReplicationMetrics {
     public void appendEnded(GroupId group, AppendResult result, long nanos) {
         switch (result) {
             case AppendResult.Committed _ -> committed.record(nanos, TimeUnit.NANOSECONDS);
-            case AppendResult.Refused _ -> refused.increment();
+            case AppendResult.Rejected _ -> rejected.increment();
             case AppendResult.Unknown _ -> unknown.increment();
         }
     }
 
     @Override
-    public void fenceEnded(GroupId group, FenceResult result, long nanos) {
+    public void barrierEnded(GroupId group, ReadIndexResult result, long nanos) {
         switch (result) {
-            case FenceResult.Passed _ -> fences.record(nanos, TimeUnit.NANOSECONDS);
-            case FenceResult.Failed _ -> fencesFailed.increment();
+            case ReadIndexResult.Passed _ -> barriers.record(nanos, TimeUnit.NANOSECONDS);
+            case ReadIndexResult.Failed _ -> barriersFailed.increment();
         }
     }
 
     @Override
-    public void fenceRound(GroupId group, int calls) {
-        fenceCalls.record(calls);
+    public void barrierRound(GroupId group, int calls) {
+        barrierCalls.record(calls);
     }
 
     @Override

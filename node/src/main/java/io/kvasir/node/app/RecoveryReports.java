@@ -36,7 +36,7 @@ final class RecoveryReports {
                         status.members().stream().map(each -> each.replica().toString()).toList())
                 .setVersion(state.hybridTime())
                 .setVersionMs(HybridTime.millis(state.hybridTime()))
-                .setMerging(state.merging().orElse(null) instanceof Merging.Absorbing)
+                .setMerging(state.merging().orElse(null) instanceof Merging.Receiving)
                 .setSplitting(!state.pendingSplits().isEmpty())
                 .build();
     }

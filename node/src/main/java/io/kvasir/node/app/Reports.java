@@ -4,7 +4,7 @@ import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.Index;
-import io.kvasir.node.assignment.Held;
+import io.kvasir.node.assignment.ActualReplica;
 import io.kvasir.node.assignment.Reconciler;
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.partition.FeedProgress;
@@ -40,12 +40,14 @@ final class Reports {
 
     private Reports() {}
 
-    static SequencedMap<PartitionId, Held> held(Replicas replicas) {
-        SequencedMap<PartitionId, Held> held = new LinkedHashMap<>();
+    static SequencedMap<PartitionId, ActualReplica> actual(Replicas replicas) {
+        SequencedMap<PartitionId, ActualReplica> actual = new LinkedHashMap<>();
         for (Replica replica : replicas.all()) {
-            held.put(replica.partition(), new Held(replica.state(), Optional.of(replica.status())));
+            actual.put(
+                    replica.partition(),
+                    new ActualReplica(replica.state(), Optional.of(replica.status())));
         }
-        return held;
+        return actual;
     }
 
     /// @param nowMs the cluster time, which timestamps changes
@@ -94,7 +96,7 @@ final class Reports {
             case Merging.Sealed(PartitionId into, Epoch epoch) ->
                     report.setSeal(
                             Seal.newBuilder().setInto(into.value()).setIntoEpoch(epoch.value()));
-            case Merging.Absorbing absorbing -> report.setCopiedBytes(absorbing.bytes());
+            case Merging.Receiving receiving -> report.setCopiedBytes(receiving.bytes());
             case null -> {}
         }
         if (detailed || RecoveryReports.isLeaderless(status)) {

@@ -17,8 +17,8 @@ import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.replica.SplitSteps;
 import io.kvasir.node.service.DiskReads;
-import io.kvasir.node.service.GrpcCopySource;
-import io.kvasir.node.service.GrpcLeaderFence;
+import io.kvasir.node.service.GrpcLeaderReadIndex;
+import io.kvasir.node.service.GrpcSnapshotSource;
 import io.kvasir.node.service.RequestMetrics;
 import io.kvasir.node.service.StorageService;
 import io.kvasir.node.service.TransferService;
@@ -77,7 +77,7 @@ public final class StorageNode implements AutoCloseable {
     private static final int READ_THREADS = Math.max(4, 2 * CORES);
 
     private static final Duration TOKEN_SWEEPS = Duration.ofSeconds(10);
-    private static final Duration EXPIRY_SWEEPS = Duration.ofSeconds(1);
+    private static final Duration TTL_SWEEPS = Duration.ofSeconds(1);
     private static final Duration COUNT_SWEEPS = Duration.ofSeconds(1);
     private static final Duration INDEX_SWEEPS = Duration.ofMillis(100);
     private static final int FEED_THREADS = 2;
@@ -105,7 +105,7 @@ public final class StorageNode implements AutoCloseable {
     private final ClusterClock clusterClock;
     private final ClusterMembership membership;
     private final CapacityMeters capacity;
-    private final Orders orders;
+    private final ActionExecutor executor;
     private final RpcServer rpc;
     private final AdminServer admin;
     private final int raftPort;
@@ -230,7 +230,7 @@ public final class StorageNode implements AutoCloseable {
                     new OnDemandLoop(
                             threads.loop("index-"), INDEX_SWEEPS, threads.guarded(indexes::sweep));
             capacity = new CapacityMeters(registry, System::nanoTime, heartbeats::reportSoon);
-            orders = orders(hooks);
+            executor = executor(hooks);
             replicas.openStored();
             rpc = parts.add(rpc(directory, network, hooks));
             directory.remember(STORAGE_PORT, rpc.port());
@@ -283,7 +283,7 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private void reconcile() {
-        orders.round(System.nanoTime());
+        executor.round(System.nanoTime());
         indexSweeps.runIf(indexes.hasIndexes());
     }
 
@@ -326,10 +326,10 @@ public final class StorageNode implements AutoCloseable {
         return config.controlPlanes().isEmpty() ? OptionalInt.of(0) : assignments.underReplicated();
     }
 
-    private Orders orders(Hooks hooks) {
+    private ActionExecutor executor(Hooks hooks) {
         // The next leader resumes an interrupted merge.
         Executor merging = threads.interruptible("merge-");
-        return new Orders(
+        return new ActionExecutor(
                 new Reconciler(self, hooks.forgotten()),
                 new LeadershipTransfers(self, replicas, hooks.moveSteps()),
                 replicas,
@@ -337,7 +337,7 @@ public final class StorageNode implements AutoCloseable {
                 threads.pool("order-", 1),
                 hooks.moveSteps(),
                 new MergeWork(
-                        new GrpcCopySource(
+                        new GrpcSnapshotSource(
                                 this::addressOf, membership.cluster(), tls.credentials()),
                         hooks.mergeSteps(),
                         registry,
@@ -366,16 +366,16 @@ public final class StorageNode implements AutoCloseable {
                 self,
                 store,
                 raft,
-                new GrpcCopySource(this::addressOf, membership.cluster(), tls.credentials()),
+                new GrpcSnapshotSource(this::addressOf, membership.cluster(), tls.credentials()),
                 parts.add(
-                        new GrpcLeaderFence(
+                        new GrpcLeaderReadIndex(
                                 this::addressOf, membership.cluster(), tls.credentials())),
                 faults,
                 Burst.passingOn(proposers),
                 new ProposerClock(
                         System::nanoTime,
                         clusterClock::millis,
-                        clusterClock::expirySeconds,
+                        clusterClock::ttlSeconds,
                         heartbeats::hasReported),
                 new ProposerMetrics(registry),
                 membership::level,
@@ -466,7 +466,7 @@ public final class StorageNode implements AutoCloseable {
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepStrays);
         ScheduledExecutorService samples = threads.loop("load-");
         threads.every(samples, LOAD_SAMPLES, () -> replicas.sampleLoad(System.nanoTime()));
-        threads.every(samples, EXPIRY_SWEEPS, replicas::sweepExpired);
+        threads.every(samples, TTL_SWEEPS, replicas::sweepExpired);
         threads.every(threads.loop("count-"), COUNT_SWEEPS, replicas::sweepCounts);
     }
 
@@ -521,7 +521,7 @@ public final class StorageNode implements AutoCloseable {
     public void handOver() {
         leaving = true;
         try {
-            orders.handOverAll().get(HAND_OVER_SECONDS_MAX, TimeUnit.SECONDS);
+            executor.handOverAll().get(HAND_OVER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

@@ -13,7 +13,7 @@ public sealed interface Action {
     /// Starts a replica of a group that still has its initial members, configured with all of them.
     ///
     /// @param leads whether it should be the first leader
-    record Found(Partition partition, boolean leads) implements Action {}
+    record StartInitial(Partition partition, boolean leads) implements Action {}
 
     /// Starts a replica that waits for its leader to add it.
     record Join(Partition partition) implements Action {}
@@ -31,13 +31,13 @@ public sealed interface Action {
     record TransferLeadership(PartitionId partition, ReplicaId to) implements Action {}
 
     /// Splits a partition that this node leads.
-    record Split(PartitionId partition, SplitOrder order) implements Action {}
+    record Split(PartitionId partition, SplitCommand command) implements Action {}
 
     /// Merges the right neighbour into a partition that this node leads.
-    record Merge(PartitionId partition, MergeOrder order) implements Action {}
+    record Merge(PartitionId partition, MergeCommand command) implements Action {}
 
     /// Aborts a merge permanently.
-    record AbandonMerge(PartitionId partition, MergeOrder order) implements Action {}
+    record AbandonMerge(PartitionId partition, MergeCommand command) implements Action {}
 
     /// Unseals a partition whose merge was aborted.
     record Unseal(PartitionId partition, Merging.Sealed seal) implements Action {}

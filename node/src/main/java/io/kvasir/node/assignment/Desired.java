@@ -31,9 +31,9 @@ public record Desired(
         Optional<NodeId> preferredLeader,
         List<ReplicaId> members,
         List<KeyspaceId> droppedKeyspaces,
-        Optional<SplitOrder> split,
+        Optional<SplitCommand> split,
         Optional<Origin> origin,
-        Optional<MergeOrder> merge,
+        Optional<MergeCommand> merge,
         Optional<Merging.Sealed> unseal,
         boolean released,
         SequencedMap<KeyspaceId, TableRules> rules) {
@@ -50,9 +50,9 @@ public record Desired(
             Optional<NodeId> preferredLeader,
             List<ReplicaId> members,
             List<KeyspaceId> droppedKeyspaces,
-            Optional<SplitOrder> split,
+            Optional<SplitCommand> split,
             Optional<Origin> origin,
-            Optional<MergeOrder> merge,
+            Optional<MergeCommand> merge,
             Optional<Merging.Sealed> unseal,
             boolean released) {
         this(
@@ -76,7 +76,7 @@ public record Desired(
             Optional<NodeId> preferredLeader,
             List<ReplicaId> members,
             List<KeyspaceId> droppedKeyspaces,
-            Optional<SplitOrder> split,
+            Optional<SplitCommand> split,
             Optional<Origin> origin) {
         this(
                 partition,

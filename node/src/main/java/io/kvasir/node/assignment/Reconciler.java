@@ -55,24 +55,24 @@ public final class Reconciler {
     public List<Action> plan(
             SequencedMap<PartitionId, Desired> desired,
             long desiredAgeNanos,
-            SequencedMap<PartitionId, Held> held) {
-        return plan(desired, Set.of(), desiredAgeNanos, held);
+            SequencedMap<PartitionId, ActualReplica> replicas) {
+        return plan(desired, Set.of(), desiredAgeNanos, replicas);
     }
 
     /// @param desired all replicas that this node should hold
     /// @param gone partitions that were merged into others
     /// @param desiredAgeNanos the age of the assignments
-    /// @param held all replicas that this node holds
+    /// @param replicas all replicas that this node holds
     public List<Action> plan(
             SequencedMap<PartitionId, Desired> desired,
             Set<PartitionId> gone,
             long desiredAgeNanos,
-            SequencedMap<PartitionId, Held> held) {
+            SequencedMap<PartitionId, ActualReplica> replicas) {
         List<Action> actions = new ArrayList<>();
         Set<PartitionId> expected = new TreeSet<>(desired.keySet());
         for (Desired wanted : desired.sequencedValues()) {
             wanted.split().ifPresent(split -> expected.add(split.child()));
-            Held actual = held.get(wanted.partition().id());
+            ActualReplica actual = replicas.get(wanted.partition().id());
             if (!wanted.partition().replicas().contains(self) && !isLeader(actual)) {
                 // A node that led when it reported is also sent the partition. By now another node
                 // may lead, with this one still a voting member.
@@ -80,17 +80,17 @@ public final class Reconciler {
                     actions.add(new Action.Remove(wanted.partition().id()));
                 }
             } else if (actual == null) {
-                start(wanted, held, actions);
+                start(wanted, replicas, actions);
             } else if (actual.status().isPresent() && actual.status().get().leadership().ready()) {
                 lead(wanted, actual, actual.status().get(), actions);
             }
         }
-        for (Map.Entry<PartitionId, Held> each : held.sequencedEntrySet()) {
+        for (Map.Entry<PartitionId, ActualReplica> each : replicas.sequencedEntrySet()) {
             boolean isGone = gone.contains(each.getKey());
-            boolean absorbed =
+            boolean merged =
                     isGone && each.getValue().state().isSealed() && !isFollowed(each.getValue());
             if (!expected.contains(each.getKey())
-                    && (absorbed || isOut(each.getValue(), isGone, desiredAgeNanos))) {
+                    && (merged || isOut(each.getValue(), isGone, desiredAgeNanos))) {
                 actions.add(new Action.Remove(each.getKey()));
             }
         }
@@ -99,34 +99,38 @@ public final class Reconciler {
 
     /// Whether the replica leads and has responsive followers. The leader of a merged partition is
     /// removed last, or a member that has yet to apply the seal would have no leader.
-    private static boolean isFollowed(Held held) {
-        return isLeader(held)
-                && held.status().orElseThrow().followers().values().stream()
+    private static boolean isFollowed(ActualReplica replicas) {
+        return isLeader(replicas)
+                && replicas.status().orElseThrow().followers().values().stream()
                         .anyMatch(follower -> follower.silentNanos() <= FOLLOWER_SILENT_NANOS_MAX);
     }
 
-    private static boolean isLeader(@Nullable Held held) {
-        return held != null
-                && held.status().isPresent()
-                && held.status().get().role() == Role.LEADER;
+    private static boolean isLeader(@Nullable ActualReplica replicas) {
+        return replicas != null
+                && replicas.status().isPresent()
+                && replicas.status().get().role() == Role.LEADER;
     }
 
-    private void start(Desired wanted, SequencedMap<PartitionId, Held> held, List<Action> actions) {
+    private void start(
+            Desired wanted,
+            SequencedMap<PartitionId, ActualReplica> replicas,
+            List<Action> actions) {
         if (wanted.bootstrap()) {
             boolean leads = wanted.preferredLeader().filter(self.node()::equals).isPresent();
-            actions.add(new Action.Found(wanted.partition(), leads));
-        } else if (!isCreatedByParent(wanted, held)) {
+            actions.add(new Action.StartInitial(wanted.partition(), leads));
+        } else if (!isCreatedByParent(wanted, replicas)) {
             actions.add(new Action.Join(wanted.partition()));
         }
     }
 
     /// Whether a local parent replica will create the child from its own keys. Starting the child
     /// empty instead would cost a voter, and losing two would cost the quorum.
-    private static boolean isCreatedByParent(Desired wanted, SequencedMap<PartitionId, Held> held) {
+    private static boolean isCreatedByParent(
+            Desired wanted, SequencedMap<PartitionId, ActualReplica> replicas) {
         if (wanted.origin().isEmpty()) {
             return false;
         }
-        Held parent = held.get(wanted.origin().get().parent());
+        ActualReplica parent = replicas.get(wanted.origin().get().parent());
         if (parent == null) {
             return false;
         }
@@ -140,11 +144,11 @@ public final class Reconciler {
     /// may be the group's last survivor, so it is removed only if a recent assignment says that the
     /// partition is gone. Otherwise it waits until a leader confirms its removal and the assignment
     /// releases it.
-    private boolean isOut(Held held, boolean isGone, long desiredAgeNanos) {
-        if (held.status().isEmpty()) {
+    private boolean isOut(ActualReplica replicas, boolean isGone, long desiredAgeNanos) {
+        if (replicas.status().isEmpty()) {
             return true;
         }
-        ReplicaStatus status = held.status().get();
+        ReplicaStatus status = replicas.status().get();
         boolean member = status.members().stream().anyMatch(each -> each.replica().equals(self));
         return switch (status.role()) {
             case STOPPED -> true;
@@ -157,11 +161,12 @@ public final class Reconciler {
         };
     }
 
-    private void lead(Desired wanted, Held held, ReplicaStatus status, List<Action> actions) {
+    private void lead(
+            Desired wanted, ActualReplica replicas, ReplicaStatus status, List<Action> actions) {
         PartitionId partition = wanted.partition().id();
         List<KeyspaceId> toDrop =
                 wanted.droppedKeyspaces().stream()
-                        .filter(keyspace -> !held.state().isDropped(keyspace))
+                        .filter(keyspace -> !replicas.state().isDropped(keyspace))
                         .limit(DROPS_PER_ENTRY_MAX)
                         .toList();
         if (!toDrop.isEmpty()) {
@@ -169,22 +174,22 @@ public final class Reconciler {
         }
         wanted.rules()
                 .forEach((keyspace, rules) -> {
-                    Optional<TableRules> known = held.state().tables().rules(keyspace);
+                    Optional<TableRules> known = replicas.state().tables().rules(keyspace);
                     if (known.isEmpty() || known.get().version() < rules.version()) {
                         actions.add(new Action.SetRules(partition, keyspace, rules));
                     }
                 });
         if (wanted.merge().isPresent()
                 && wanted.merge().get().abandon()
-                && wanted.merge().get().epoch().equals(held.state().epoch())) {
+                && wanted.merge().get().epoch().equals(replicas.state().epoch())) {
             actions.add(new Action.AbandonMerge(partition, wanted.merge().get()));
         }
         if (wanted.unseal().isPresent()
-                && wanted.unseal().get().equals(held.state().merging().orElse(null))) {
+                && wanted.unseal().get().equals(replicas.state().merging().orElse(null))) {
             actions.add(new Action.Unseal(partition, wanted.unseal().get()));
         }
         List<ReplicaId> members = status.members().stream().map(Member::replica).toList();
-        if (isMergeDue(wanted, held, members, status)) {
+        if (isMergeDue(wanted, replicas, members, status)) {
             actions.add(new Action.Merge(partition, wanted.merge().orElseThrow()));
             return;
         }
@@ -193,7 +198,7 @@ public final class Reconciler {
             actions.add(new Action.ChangeMembers(partition, next));
             return;
         }
-        if (isSplitDue(wanted, held, members, status)) {
+        if (isSplitDue(wanted, replicas, members, status)) {
             actions.add(new Action.Split(partition, wanted.split().orElseThrow()));
             return;
         }
@@ -206,9 +211,9 @@ public final class Reconciler {
 
     /// Requires all members to be caught up, because the child starts with only those that are.
     private boolean isSplitDue(
-            Desired wanted, Held held, List<ReplicaId> members, ReplicaStatus status) {
+            Desired wanted, ActualReplica replicas, List<ReplicaId> members, ReplicaStatus status) {
         return wanted.split().isPresent()
-                && wanted.split().get().epoch().equals(held.state().epoch())
+                && wanted.split().get().epoch().equals(replicas.state().epoch())
                 && new TreeSet<>(members).equals(new TreeSet<>(wanted.members()))
                 && allCaughtUp(members, status);
     }
@@ -216,11 +221,11 @@ public final class Reconciler {
     /// A merge starts only with settled, caught-up members. Once started it waits for no member,
     /// because the neighbour may be sealed.
     private boolean isMergeDue(
-            Desired wanted, Held held, List<ReplicaId> members, ReplicaStatus status) {
+            Desired wanted, ActualReplica replicas, List<ReplicaId> members, ReplicaStatus status) {
         return wanted.merge().isPresent()
                 && !wanted.merge().get().abandon()
-                && wanted.merge().get().epoch().equals(held.state().epoch())
-                && (held.state().merging().orElse(null) instanceof Merging.Absorbing
+                && wanted.merge().get().epoch().equals(replicas.state().epoch())
+                && (replicas.state().merging().orElse(null) instanceof Merging.Receiving
                         || (new TreeSet<>(members).equals(new TreeSet<>(wanted.members()))
                                 && allCaughtUp(members, status)));
     }

@@ -6,7 +6,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.node.feed.IndexPartitions.Answer;
+import io.kvasir.node.feed.IndexPartitions.StepResult;
 import io.kvasir.node.partition.FeedSession;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.index.IndexEntry;
@@ -51,14 +51,14 @@ final class Delivery {
     /// The delivery result for one partition.
     ///
     /// @param keys the partition's key range
-    /// @param answer TAKEN if it accepted every step
-    record Arrival(KeyRange keys, Answer answer, long nanos) {
+    /// @param result TAKEN if it accepted every step
+    record Arrival(KeyRange keys, StepResult result, long nanos) {
         /// The result when no partition is known for a key.
-        private static final Arrival NOWHERE = new Arrival(KeyRange.ALL, Answer.FAILED, 0);
+        private static final Arrival NOWHERE = new Arrival(KeyRange.ALL, StepResult.FAILED, 0);
     }
 
     /// The steps queued for one partition.
-    private record Way(Partition partition, Deque<Piece> pieces) {}
+    private record PartitionQueue(Partition partition, Deque<Piece> pieces) {}
 
     /// A partition in one epoch. The map may be refreshed between two entries, and keys that the
     /// partition holds in the new map must not count as part of its old range.
@@ -73,7 +73,7 @@ final class Delivery {
         private final List<Bytes> deletes = new ArrayList<>();
         private long bytes;
 
-        boolean hasRoomFor(long more) {
+        boolean hasCapacityFor(long more) {
             int entries = puts.size() + deletes.size();
             return entries == 0
                     || (entries < ENTRIES_PER_STEP_MAX && bytes + more <= BYTES_PER_STEP_MAX);
@@ -81,7 +81,7 @@ final class Delivery {
     }
 
     CompletableFuture<List<Arrival>> put(List<IndexEntry> entries) {
-        SequencedMap<Holder, Way> ways = new LinkedHashMap<>();
+        SequencedMap<Holder, PartitionQueue> ways = new LinkedHashMap<>();
         for (IndexEntry entry : entries) {
             long bytes = (long) entry.key().length() + entry.attributes().length();
             Optional<Piece> piece = piece(ways, entry.key(), bytes);
@@ -94,7 +94,7 @@ final class Delivery {
     }
 
     CompletableFuture<List<Arrival>> delete(List<Bytes> entries) {
-        SequencedMap<Holder, Way> ways = new LinkedHashMap<>();
+        SequencedMap<Holder, PartitionQueue> ways = new LinkedHashMap<>();
         for (Bytes entry : entries) {
             Optional<Piece> piece = piece(ways, entry, entry.length());
             if (piece.isEmpty()) {
@@ -105,15 +105,16 @@ final class Delivery {
         return send(ways);
     }
 
-    private Optional<Piece> piece(SequencedMap<Holder, Way> ways, Bytes key, long bytes) {
+    private Optional<Piece> piece(
+            SequencedMap<Holder, PartitionQueue> ways, Bytes key, long bytes) {
         return partitions
                 .at(key)
                 .map(partition -> {
-                    Way way =
+                    PartitionQueue way =
                             ways.computeIfAbsent(
                                     Holder.of(partition),
-                                    _ -> new Way(partition, new ArrayDeque<>()));
-                    if (way.pieces.isEmpty() || !way.pieces.getLast().hasRoomFor(bytes)) {
+                                    _ -> new PartitionQueue(partition, new ArrayDeque<>()));
+                    if (way.pieces.isEmpty() || !way.pieces.getLast().hasCapacityFor(bytes)) {
                         way.pieces.addLast(new Piece());
                     }
                     Piece piece = way.pieces.getLast();
@@ -122,17 +123,17 @@ final class Delivery {
                 });
     }
 
-    private CompletableFuture<List<Arrival>> send(SequencedMap<Holder, Way> ways) {
+    private CompletableFuture<List<Arrival>> send(SequencedMap<Holder, PartitionQueue> ways) {
         CompletableFuture<List<Arrival>> all = CompletableFuture.completedFuture(List.of());
         long start = nanoTime.getAsLong();
-        for (Way way : ways.values()) {
+        for (PartitionQueue way : ways.values()) {
             all =
                     all.thenCombine(
                             send(way)
-                                    .thenApply(answer ->
+                                    .thenApply(result ->
                                             new Arrival(
                                                     way.partition.range(),
-                                                    answer,
+                                                    result,
                                                     nanoTime.getAsLong() - start)),
                             Delivery::with);
         }
@@ -145,10 +146,10 @@ final class Delivery {
         return all;
     }
 
-    private CompletableFuture<Answer> send(Way way) {
+    private CompletableFuture<StepResult> send(PartitionQueue way) {
         Piece piece = way.pieces.poll();
         if (piece == null) {
-            return CompletableFuture.completedFuture(Answer.TAKEN);
+            return CompletableFuture.completedFuture(StepResult.TAKEN);
         }
         return partitions
                 .send(
@@ -159,9 +160,9 @@ final class Delivery {
                                 number.incrementAndGet(),
                                 piece.puts,
                                 piece.deletes))
-                .thenCompose(answer ->
-                        answer == Answer.TAKEN
+                .thenCompose(result ->
+                        result == StepResult.TAKEN
                                 ? send(way)
-                                : CompletableFuture.completedFuture(answer));
+                                : CompletableFuture.completedFuture(result));
     }
 }

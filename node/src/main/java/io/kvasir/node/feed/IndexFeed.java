@@ -7,8 +7,8 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.feed.Delivery.Arrival;
-import io.kvasir.node.feed.IndexPartitions.Answer;
-import io.kvasir.node.feed.IndexPressure.Behind;
+import io.kvasir.node.feed.IndexPartitions.StepResult;
+import io.kvasir.node.feed.IndexPressure.Lag;
 import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.FeedSession;
 import io.kvasir.node.partition.PartitionState;
@@ -52,14 +52,14 @@ final class IndexFeed {
     private static final int REDIRECTIONS_MAX = 4;
 
     /// Partitions that take longer are fed separately, so they do not delay the others.
-    private static final long ANSWER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long RESPONSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
 
     private final Replica replica;
     private final KeyspaceId table;
     private final KeyspaceId index;
     private final IndexPartitions partitions;
     private final Executor threads;
-    private final ShownChanges shown = new ShownChanges();
+    private final IndexWatermark shown = new IndexWatermark();
     private final Semaphore turnsOfSlowParts;
     private final LongSupplier nanoTime;
     private final BooleanSupplier logIsFull;
@@ -76,7 +76,7 @@ final class IndexFeed {
     private volatile long behindSinceMs;
 
     /// The last time that a partition not marked slow accepted a step.
-    private volatile long answeredNanos;
+    private volatile long respondedNanos;
 
     /// The action to take after a turn.
     enum Next {
@@ -130,7 +130,7 @@ final class IndexFeed {
         this.logIsFull = logIsFull;
         this.lagMs = lagMs;
         this.pace = new BackfillPace(nanoTime.getAsLong());
-        this.answeredNanos = nanoTime.getAsLong() - SlowParts.ANSWERS_NANOS_MAX;
+        this.respondedNanos = nanoTime.getAsLong() - SlowParts.RESPONSES_NANOS_MAX;
         this.pressure = new IndexPressure(table, index, replica.proposer().indexBacklogs());
     }
 
@@ -140,17 +140,17 @@ final class IndexFeed {
 
     /// The time of the oldest change not yet in the index, in milliseconds; 0 if there is none.
     long behindSinceMs() {
-        Behind behind = behind();
-        return SlowParts.earlier(behind.answering(), behind.silent());
+        Lag behind = behind();
+        return SlowParts.earlier(behind.responsive(), behind.silent());
     }
 
-    private Behind behind() {
+    private Lag behind() {
         long now = nanoTime.getAsLong();
-        long answering = slow.behindSinceMs(true, now);
+        long responsive = slow.behindSinceMs(true, now);
         long silent = slow.behindSinceMs(false, now);
-        return SlowParts.isRecent(answeredNanos, now)
-                ? new Behind(SlowParts.earlier(answering, behindSinceMs), silent)
-                : new Behind(answering, SlowParts.earlier(silent, behindSinceMs));
+        return SlowParts.isRecent(respondedNanos, now)
+                ? new Lag(SlowParts.earlier(responsive, behindSinceMs), silent)
+                : new Lag(responsive, SlowParts.earlier(silent, behindSinceMs));
     }
 
     BackfillPace pace() {
@@ -158,7 +158,7 @@ final class IndexFeed {
     }
 
     /// The version up to which the index reflects this partition.
-    ShownChanges shown() {
+    IndexWatermark shown() {
         return shown;
     }
 
@@ -180,7 +180,7 @@ final class IndexFeed {
         }
         PartitionState state = replica.state();
         long term = replica.leadership().term();
-        Optional<Fed> fed = fed(state);
+        Optional<FedIndex> fed = fed(state);
         if (fed.isEmpty()) {
             session = null;
             slow.clear();
@@ -215,10 +215,10 @@ final class IndexFeed {
     }
 
     /// The index with the rules of its table.
-    private record Fed(TableRules rules, Index index) {}
+    private record FedIndex(TableRules rules, Index index) {}
 
     /// @return empty if this replica does not feed the index
-    private Optional<Fed> fed(PartitionState state) {
+    private Optional<FedIndex> fed(PartitionState state) {
         if (!replica.leadership().ready() || state.isSealed()) {
             return Optional.empty();
         }
@@ -228,7 +228,7 @@ final class IndexFeed {
                         rules.globalIndexes().stream()
                                 .filter(each -> each.keyspace().equals(index))
                                 .findFirst()
-                                .map(each -> new Fed(rules, each)));
+                                .map(each -> new FedIndex(rules, each)));
     }
 
     /// Runs turns of a slow part until it has caught up or a turn fails.
@@ -256,7 +256,7 @@ final class IndexFeed {
 
     private CompletableFuture<Next> turn(SlowPart part, Session open) {
         PartitionState state = replica.state();
-        Optional<Fed> fed = fed(state);
+        Optional<FedIndex> fed = fed(state);
         if (fed.isEmpty() || !open.epoch.equals(state.epoch()) || !open.isOf(session)) {
             slow.failed(part, nanoTime.getAsLong());
             return CompletableFuture.completedFuture(Next.PAUSE);
@@ -350,7 +350,7 @@ final class IndexFeed {
         private long complete;
 
         /// @param part null for a turn that covers all parts except the slow ones
-        Turn(PartitionState state, Session open, Fed fed, @Nullable SlowPart part) {
+        Turn(PartitionState state, Session open, FedIndex fed, @Nullable SlowPart part) {
             this.state = state;
             this.open = open;
             this.part = part;
@@ -369,7 +369,9 @@ final class IndexFeed {
                             this::change);
             Bytes end = last;
             complete =
-                    end == null || hasRoom() ? state.hybridTime() : ChangeRecord.version(end) - 1;
+                    end == null || hasCapacity()
+                            ? state.hybridTime()
+                            : ChangeRecord.version(end) - 1;
             if (!isBehind) {
                 behind(0);
             }
@@ -406,10 +408,10 @@ final class IndexFeed {
                 round.add(record);
             }
             records++;
-            return hasRoom();
+            return hasCapacity();
         }
 
-        private boolean hasRoom() {
+        private boolean hasCapacity() {
             return records < RECORDS_MAX && !round.isFull();
         }
 
@@ -417,11 +419,11 @@ final class IndexFeed {
             if (part == null) {
                 pace.begin(nanoTime.getAsLong());
             }
-            KeyRange held = state.range().intersection(GlobalKey.keyspaceRange(table));
+            KeyRange owned = state.range().intersection(GlobalKey.keyspaceRange(table));
             KeyRange rest =
-                    held == null
+                    owned == null
                             ? null
-                            : held.intersection(new KeyRange(reached.walk().orElseThrow(), null));
+                            : owned.intersection(new KeyRange(reached.walk().orElseThrow(), null));
             if (rest != null) {
                 replica.store()
                         .scan(
@@ -481,13 +483,13 @@ final class IndexFeed {
         /// Sends the deletes, except to partitions that did not accept their puts and must be
         /// retried.
         private CompletableFuture<Next> delete(List<Arrival> before, FeedProgress further) {
-            noteAnswers(before);
+            recordResponses(before);
             if (isToBeRepeated(before)) {
                 return CompletableFuture.completedFuture(repeated(before));
             }
             List<KeyRange> troubled = new ArrayList<>(others);
             before.stream()
-                    .filter(arrival -> arrival.answer() != Answer.TAKEN)
+                    .filter(arrival -> arrival.result() != StepResult.TAKEN)
                     .forEach(arrival -> troubled.add(arrival.keys()));
             List<Bytes> gone =
                     round.deletes().stream()
@@ -497,7 +499,7 @@ final class IndexFeed {
                     .delete(gone)
                     .thenApplyAsync(
                             arrivals -> {
-                                noteAnswers(arrivals);
+                                recordResponses(arrivals);
                                 List<Arrival> all = new ArrayList<>(before);
                                 all.addAll(arrivals);
                                 return isToBeRepeated(all) ? repeated(all) : after(all, further);
@@ -505,28 +507,28 @@ final class IndexFeed {
                             threads);
         }
 
-        private void noteAnswers(List<Arrival> arrivals) {
-            if (arrivals.stream().noneMatch(each -> each.answer() == Answer.TAKEN)) {
+        private void recordResponses(List<Arrival> arrivals) {
+            if (arrivals.stream().noneMatch(each -> each.result() == StepResult.TAKEN)) {
                 return;
             }
             if (part == null) {
-                answeredNanos = nanoTime.getAsLong();
+                respondedNanos = nanoTime.getAsLong();
             } else {
-                slow.answered(part, nanoTime.getAsLong());
+                slow.onResponse(part, nanoTime.getAsLong());
             }
         }
 
         private boolean isToBeRepeated(List<Arrival> arrivals) {
-            Answer worst = worst(arrivals);
+            StepResult worst = worst(arrivals);
             return !open.isOf(session)
-                    || worst == Answer.SUPERSEDED
-                    || (part != null && worst != Answer.TAKEN)
-                    || (arrivals.stream().anyMatch(each -> each.answer() == Answer.REDIRECTED)
+                    || worst == StepResult.SUPERSEDED
+                    || (part != null && worst != StepResult.TAKEN)
+                    || (arrivals.stream().anyMatch(each -> each.result() == StepResult.REDIRECTED)
                             && redirections < REDIRECTIONS_MAX);
         }
 
         private Next repeated(List<Arrival> arrivals) {
-            if (worst(arrivals) == Answer.SUPERSEDED && open.isOf(session)) {
+            if (worst(arrivals) == StepResult.SUPERSEDED && open.isOf(session)) {
                 session = null;
             }
             if (part != null) {
@@ -546,8 +548,8 @@ final class IndexFeed {
             List<KeyRange> late =
                     arrivals.stream()
                             .filter(each ->
-                                    each.answer() != Answer.TAKEN
-                                            || each.nanos() > ANSWER_NANOS_MAX)
+                                    each.result() != StepResult.TAKEN
+                                            || each.nanos() > RESPONSE_NANOS_MAX)
                             .map(Arrival::keys)
                             .distinct()
                             .toList();
@@ -556,14 +558,14 @@ final class IndexFeed {
                     slow.slowed(part, nanoTime.getAsLong());
                 }
                 pressure.took(part.behindSinceMs, records);
-                boolean answered = !arrivals.isEmpty() && late.isEmpty();
-                return slow.took(part, further, answered) ? Next.MORE : Next.REST;
+                boolean responded = !arrivals.isEmpty() && late.isEmpty();
+                return slow.took(part, further, responded) ? Next.MORE : Next.REST;
             }
             boolean isWhole =
                     late.stream().anyMatch(keys -> keys.contains(GlobalKey.keyspaceRange(index)));
             boolean isApart =
                     !isWhole && slow.add(late, reached, behindSinceMs, nanoTime.getAsLong());
-            if (!isApart && worst(arrivals) != Answer.TAKEN) {
+            if (!isApart && worst(arrivals) != StepResult.TAKEN) {
                 // Restart the session if partitions have merged with slow ones.
                 session = isWhole ? session : null;
                 return Next.PAUSE;
@@ -574,11 +576,13 @@ final class IndexFeed {
             }
             pressure.took(behindSinceMs, records);
             // Do not pause after a full round of changes, or the feed would never catch up.
-            return records > 0 && hasRoom() && further.walk().isPresent() ? Next.YIELD : Next.MORE;
+            return records > 0 && hasCapacity() && further.walk().isPresent()
+                    ? Next.YIELD
+                    : Next.MORE;
         }
     }
 
-    private static Answer worst(List<Arrival> arrivals) {
-        return arrivals.stream().map(Arrival::answer).reduce(Answer.TAKEN, Answer::and);
+    private static StepResult worst(List<Arrival> arrivals) {
+        return arrivals.stream().map(Arrival::result).reduce(StepResult.TAKEN, StepResult::and);
     }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// The scheduler of global index feeds for all partitions that this node leads. A few turns run at
 /// a time, which bounds memory, and the rest queue. Feeds that failed last, and may be waiting for
 /// an unresponsive index partition, get only some of the slots.
-public final class IndexFeeder implements IndexFences {
+public final class IndexFeeder implements IndexBarriers {
     private static final int TURNS_IN_FLIGHT_MAX = 16;
     private static final int FAILING_IN_FLIGHT_MAX = TURNS_IN_FLIGHT_MAX / 2;
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
@@ -123,7 +123,7 @@ public final class IndexFeeder implements IndexFences {
     /// Schedules a turn, because none has run if the latest change affected no index.
     @Override
     public synchronized CompletableFuture<Boolean> pass(
-            Replica leader, Wanted wanted, long nanosMax) {
+            Replica leader, Requirement wanted, long nanosMax) {
         long until = nanoTime.getAsLong() + nanosMax;
         CompletableFuture<Boolean> shown =
                 place(leader, wanted.table(), wanted.index())
@@ -149,8 +149,8 @@ public final class IndexFeeder implements IndexFences {
         long bytes = 0;
         for (Replica replica : replicas.all()) {
             try {
-                for (KeyRange unheard : IndexFeeds.unconsumed(replica.state())) {
-                    bytes += replica.store().storedBytes(unheard);
+                for (KeyRange undelivered : IndexFeeds.unconsumed(replica.state())) {
+                    bytes += replica.store().storedBytes(undelivered);
                 }
             } catch (StoreClosedException e) {
                 // The replica was removed.
@@ -286,7 +286,7 @@ public final class IndexFeeder implements IndexFences {
     private static void end(Replica replica, Throwable failure) {
         Throwable cause = Errors.cause(failure);
         switch (cause) {
-            case CorruptionException damage -> replica.quarantine(damage);
+            case CorruptionException corruption -> replica.quarantine(corruption);
             // The replica was removed, or the node is stopping.
             case StoreClosedException _, RejectedExecutionException _ -> {}
             default -> replica.fail(cause);

@@ -14,10 +14,10 @@ public interface IndexPartitions {
     /// Sends a step once. Whatever the result, the step may take effect later, or twice.
     ///
     /// @return the result; never completes exceptionally
-    CompletableFuture<Answer> send(Partition partition, FeedStep step);
+    CompletableFuture<StepResult> send(Partition partition, FeedStep step);
 
     /// The result of a step, in increasing order of precedence.
-    enum Answer {
+    enum StepResult {
         TAKEN,
         /// Rejected with a hint where to retry.
         REDIRECTED,
@@ -26,7 +26,7 @@ public interface IndexPartitions {
         /// A later step was already accepted: the session has ended or sent out of order.
         SUPERSEDED;
 
-        Answer and(Answer other) {
+        StepResult and(StepResult other) {
             return compareTo(other) < 0 ? other : this;
         }
     }

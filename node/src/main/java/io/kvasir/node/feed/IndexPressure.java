@@ -11,12 +11,12 @@ final class IndexPressure {
     static final long LAG_MS_MAX = 10_000;
 
     /// The maximum write credit: the changes that one turn can deliver.
-    private static final long ROOM_MAX = 4_000;
+    private static final long HEADROOM_MAX = 4_000;
 
     private final KeyspaceId table;
     private final KeyspaceId index;
     private final IndexBacklogs backlogs;
-    private final AtomicLong room = new AtomicLong();
+    private final AtomicLong headroom = new AtomicLong();
     private volatile long slowestMs;
     private volatile long lagMs;
 
@@ -29,23 +29,23 @@ final class IndexPressure {
     /// The time of the oldest change missing from a part of the index, in milliseconds; 0 if there
     /// is none.
     ///
-    /// @param answering for parts with responsive partitions
+    /// @param responsive for parts with responsive partitions
     /// @param silent for the other parts
-    record Behind(long answering, long silent) {}
+    record Lag(long responsive, long silent) {}
 
     /// @param nowMs the time on the clock that timestamps changes
     /// @param logIsFull whether the change log has reached its disk quota
-    void look(String name, Behind behind, long nowMs, boolean logIsFull) {
-        boolean isSlow = behind.answering > 0 && nowMs - behind.answering > LAG_MS_MAX;
-        long since = isSlow ? behind.answering : logIsFull ? behind.silent : 0;
+    void look(String name, Lag behind, long nowMs, boolean logIsFull) {
+        boolean isSlow = behind.responsive > 0 && nowMs - behind.responsive > LAG_MS_MAX;
+        long since = isSlow ? behind.responsive : logIsFull ? behind.silent : 0;
         if (since == 0) {
             backlogs.clear(index);
             slowestMs = 0;
-            room.set(0);
+            headroom.set(0);
         } else {
             slowestMs = since;
             lagMs = nowMs - since;
-            backlogs.set(index, new Backlog(table, name, lagMs, room));
+            backlogs.set(index, new Backlog(table, name, lagMs, headroom));
         }
     }
 
@@ -56,7 +56,7 @@ final class IndexPressure {
     void took(long sinceMs, int changes) {
         if (sinceMs > 0 && sinceMs <= slowestMs) {
             long more = Math.max(1, changes * LAG_MS_MAX / Math.max(LAG_MS_MAX, lagMs));
-            room.updateAndGet(left -> Math.min(ROOM_MAX, left + more));
+            headroom.updateAndGet(left -> Math.min(HEADROOM_MAX, left + more));
         }
     }
 

@@ -40,16 +40,16 @@ public final class RoutedIndexPartitions implements IndexPartitions, AutoCloseab
     }
 
     @Override
-    public CompletableFuture<Answer> send(Partition partition, FeedStep step) {
+    public CompletableFuture<StepResult> send(Partition partition, FeedStep step) {
         return routing()
                 .map(core -> core.calls().send(partition, step.toWire()))
-                .orElseGet(() -> CompletableFuture.completedFuture(new Outcome.Refused(false)))
+                .orElseGet(() -> CompletableFuture.completedFuture(new Outcome.Rejected(false)))
                 .thenApply(outcome ->
                         switch (outcome) {
-                            case Outcome.Answered(var response) ->
-                                    response.getTaken() ? Answer.TAKEN : Answer.SUPERSEDED;
-                            case Outcome.Refused(boolean redirected) ->
-                                    redirected ? Answer.REDIRECTED : Answer.FAILED;
+                            case Outcome.Responded(var response) ->
+                                    response.getTaken() ? StepResult.TAKEN : StepResult.SUPERSEDED;
+                            case Outcome.Rejected(boolean redirected) ->
+                                    redirected ? StepResult.REDIRECTED : StepResult.FAILED;
                         });
     }
 

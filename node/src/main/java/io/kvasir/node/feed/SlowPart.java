@@ -18,10 +18,10 @@ final class SlowPart {
     boolean walks;
 
     /// Whether the partition has responded promptly since its last slow response or failure.
-    boolean answers;
+    boolean responsive;
 
     int failures;
-    long answeredNanos;
+    long respondedNanos;
     long troubledNanos;
     long notBeforeNanos;
     long behindSinceMs;
@@ -32,7 +32,7 @@ final class SlowPart {
         this.reached = reached;
         this.goal = reached;
         this.behindSinceMs = behindSinceMs;
-        this.answeredNanos = nowNanos - SlowParts.ANSWERS_NANOS_MAX;
+        this.respondedNanos = nowNanos - SlowParts.RESPONSES_NANOS_MAX;
         this.troubledNanos = nowNanos;
         this.notBeforeNanos = nowNanos;
     }

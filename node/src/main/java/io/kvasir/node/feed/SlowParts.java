@@ -20,7 +20,7 @@ final class SlowParts {
     /// time.
     private static final long TROUBLED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    static final long ANSWERS_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
+    static final long RESPONSES_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
 
     private final List<SlowPart> parts = new ArrayList<>();
 
@@ -60,7 +60,7 @@ final class SlowParts {
         FeedProgress all = rest;
         for (SlowPart part : List.copyOf(parts)) {
             boolean isTroubled =
-                    !part.answers && nowNanos - part.troubledNanos < TROUBLED_NANOS_MAX;
+                    !part.responsive && nowNanos - part.troubledNanos < TROUBLED_NANOS_MAX;
             if (!part.busy && part.failures == 0 && !isTroubled && part.reached.covers(part.goal)) {
                 parts.remove(part);
                 all = all.least(part.reached);
@@ -77,22 +77,22 @@ final class SlowParts {
     /// The time of the oldest change missing from one of the parts, in milliseconds; 0 if there is
     /// none.
     ///
-    /// @param answering selects the parts whose partitions did, or did not, accept a step recently
-    synchronized long behindSinceMs(boolean answering, long nowNanos) {
+    /// @param responsive selects the parts whose partitions did, or did not, accept a step recently
+    synchronized long behindSinceMs(boolean responsive, long nowNanos) {
         return parts.stream()
-                .filter(part -> isRecent(part.answeredNanos, nowNanos) == answering)
+                .filter(part -> isRecent(part.respondedNanos, nowNanos) == responsive)
                 .mapToLong(part -> part.behindSinceMs)
                 .reduce(0, SlowParts::earlier);
     }
 
     /// Whether a response at that time makes a partition count as responsive. The window is shorter
     /// than the backpressure lag, so a partition that just went silent throttles no writes.
-    static boolean isRecent(long answeredNanos, long nowNanos) {
-        return nowNanos - answeredNanos < ANSWERS_NANOS_MAX;
+    static boolean isRecent(long respondedNanos, long nowNanos) {
+        return nowNanos - respondedNanos < RESPONSES_NANOS_MAX;
     }
 
-    synchronized void answered(SlowPart part, long nowNanos) {
-        part.answeredNanos = nowNanos;
+    synchronized void onResponse(SlowPart part, long nowNanos) {
+        part.respondedNanos = nowNanos;
     }
 
     /// @return the earlier of two times, where 0 means none
@@ -124,18 +124,18 @@ final class SlowParts {
         part.behindSinceMs = sinceMs;
     }
 
-    /// @param answered whether the partition accepted a step promptly
+    /// @param responded whether the partition accepted a step promptly
     /// @return whether another turn is needed immediately
-    synchronized boolean took(SlowPart part, FeedProgress further, boolean answered) {
+    synchronized boolean took(SlowPart part, FeedProgress further, boolean responded) {
         part.busy = false;
         part.failures = 0;
         part.reached = further;
-        part.answers |= answered;
+        part.responsive |= responded;
         return !further.covers(part.goal);
     }
 
     synchronized void slowed(SlowPart part, long nowNanos) {
-        part.answers = false;
+        part.responsive = false;
         part.troubledNanos = nowNanos;
     }
 

@@ -47,11 +47,11 @@ public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> walk
     /// Estimates the share, 0 to 1, of the partition's items that the backfill has covered.
     ///
     /// @param bytes estimates the size of a range of global keys
-    public double shareWalked(KeyRange held, ToLongFunction<KeyRange> bytes) {
+    public double shareWalked(KeyRange owned, ToLongFunction<KeyRange> bytes) {
         return walk.map(next ->
-                        next.compareTo(held.start()) <= 0
+                        next.compareTo(owned.start()) <= 0
                                 ? 0
-                                : 1 - KeyRanges.shareBehind(held, next, bytes))
+                                : 1 - KeyRanges.shareBehind(owned, next, bytes))
                 .orElse(1.0);
     }
 

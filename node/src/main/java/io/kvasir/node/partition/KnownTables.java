@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 public record KnownTables(
         SequencedSet<Integer> dropped,
         SequencedMap<Integer, TableRules> rules,
-        ExpirySweep sweep,
+        TtlSweep sweep,
         boolean counted) {
     public static final KnownTables NONE = ofDropped(new TreeSet<>());
 
     static KnownTables ofDropped(SequencedSet<Integer> dropped) {
-        return new KnownTables(dropped, new TreeMap<>(), ExpirySweep.NONE, false);
+        return new KnownTables(dropped, new TreeMap<>(), TtlSweep.NONE, false);
     }
 
     public Optional<TableRules> rules(KeyspaceId keyspace) {
@@ -39,8 +39,8 @@ public record KnownTables(
     }
 
     /// Returns the table's TTL rule, or empty if TTL is disabled.
-    public Optional<ExpiryRule> expiry(KeyspaceId keyspace) {
-        return rules(keyspace).flatMap(TableRules::expiry);
+    public Optional<TtlRule> ttlRule(KeyspaceId keyspace) {
+        return rules(keyspace).flatMap(TableRules::ttl);
     }
 
     public BulkRules bulk(KeyspaceId keyspace) {
@@ -64,7 +64,7 @@ public record KnownTables(
                 : this;
     }
 
-    KnownTables with(ExpirySweep changed) {
+    KnownTables with(TtlSweep changed) {
         return new KnownTables(dropped, rules, changed, counted);
     }
 
@@ -90,7 +90,7 @@ public record KnownTables(
         TreeSet<Integer> known = new TreeSet<>(dropped);
         split.droppedSince().forEach(known::remove);
         KnownTables child = ofDropped(Collections.unmodifiableSequencedSet(known));
-        child = new KnownTables(child.dropped, rules, ExpirySweep.NONE, false);
+        child = new KnownTables(child.dropped, rules, TtlSweep.NONE, false);
         for (var each : split.rulesBefore().sequencedEntrySet()) {
             Bytes key = TableRules.key(new KeyspaceId(each.getKey()));
             child = child.withRules(key, each.getValue().isEmpty() ? null : each.getValue());
@@ -113,7 +113,7 @@ public record KnownTables(
         for (Bytes key : keys.apply(KeyRange.ofPrefix(TableRules.PREFIX))) {
             loaded = loaded.withRules(key, get.apply(key));
         }
-        return loaded.with(ExpirySweep.decode(get.apply(ExpirySweep.KEY)))
+        return loaded.with(TtlSweep.decode(get.apply(TtlSweep.KEY)))
                 .counted(get.apply(countedKey(start)) != null);
     }
 }

@@ -46,11 +46,11 @@ public final class LastDeletes {
 
     /// Returns the bounds after an entry.
     ///
-    /// @param absorbs whether the entry completes a merge, whose new keys may have been deleted in
+    /// @param mergesIn whether the entry completes a merge, whose new keys may have been deleted in
     ///   the other partition
-    LastDeletes after(Entry entry, boolean absorbs) {
+    LastDeletes after(Entry entry, boolean mergesIn) {
         List<Bytes> removed = new ArrayList<>(0);
-        boolean any = absorbs;
+        boolean any = mergesIn;
         for (Mutation mutation : entry.mutations()) {
             switch (mutation) {
                 case Mutation.Put _ -> {}

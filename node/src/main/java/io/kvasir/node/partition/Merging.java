@@ -13,7 +13,7 @@ import io.kvasir.node.store.Mutation;
 public sealed interface Merging {
     int FORMAT = 1;
     int SEALED = 1;
-    int ABSORBING = 2;
+    int RECEIVING = 2;
     int BYTES_EXPECTED = 64;
 
     /// The right partition, frozen for the merge. It serves no requests and accepts no entry except
@@ -29,10 +29,10 @@ public sealed interface Merging {
     /// @param range the neighbour's range
     /// @param attempt this leader's attempt; batches of earlier attempts have no effect
     /// @param records,bytes the amount copied so far
-    record Absorbing(PartitionId right, KeyRange range, long attempt, long records, long bytes)
+    record Receiving(PartitionId right, KeyRange range, long attempt, long records, long bytes)
             implements Merging {
-        public Absorbing with(long moreRecords, long moreBytes) {
-            return new Absorbing(right, range, attempt, records + moreRecords, bytes + moreBytes);
+        public Receiving with(long moreRecords, long moreBytes) {
+            return new Receiving(right, range, attempt, records + moreRecords, bytes + moreBytes);
         }
     }
 
@@ -42,14 +42,14 @@ public sealed interface Merging {
         switch (this) {
             case Sealed(PartitionId into, Epoch intoEpoch) ->
                     value.octet(SEALED).varint(into.value()).varint(intoEpoch.value());
-            case Absorbing absorbing -> {
-                Bytes end = absorbing.range().end();
-                value.octet(ABSORBING)
-                        .varint(absorbing.right().value())
-                        .varint(absorbing.attempt())
-                        .varint(absorbing.records())
-                        .varint(absorbing.bytes())
-                        .bytes(absorbing.range().start())
+            case Receiving receiving -> {
+                Bytes end = receiving.range().end();
+                value.octet(RECEIVING)
+                        .varint(receiving.right().value())
+                        .varint(receiving.attempt())
+                        .varint(receiving.records())
+                        .varint(receiving.bytes())
+                        .bytes(receiving.range().start())
                         .octet(end == null ? 0 : 1);
                 if (end != null) {
                     value.bytes(end);
@@ -68,13 +68,13 @@ public sealed interface Merging {
         int kind = reader.octet();
         return switch (kind) {
             case SEALED -> new Sealed(new PartitionId(reader.varint()), new Epoch(reader.varint()));
-            case ABSORBING -> {
+            case RECEIVING -> {
                 PartitionId right = new PartitionId(reader.varint());
                 long attempt = reader.varint();
                 long records = reader.varint();
                 long bytes = reader.varint();
                 Bytes start = reader.bytes();
-                yield new Absorbing(
+                yield new Receiving(
                         right,
                         new KeyRange(start, reader.octet() == 1 ? reader.bytes() : null),
                         attempt,

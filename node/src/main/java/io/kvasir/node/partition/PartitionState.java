@@ -55,13 +55,13 @@ public record PartitionState(
     /// and a higher one could exceed the first leader's term.
     private static final long SEED_TERM = 1;
 
-    private static final LogPosition FOUNDED = new LogPosition(SEED_TERM, 1);
+    private static final LogPosition INITIAL_POSITION = new LogPosition(SEED_TERM, 1);
 
     /// Returns a new partition's first state, identical on all initial members. It counts as the
     /// first log entry, because Ratis ignores the vote of a member with an empty log, and an
     /// initial member that starts late would be one.
-    public static PartitionState founded(PartitionId partition, Epoch epoch, KeyRange range) {
-        return initial(partition, epoch, range).after(FOUNDED);
+    public static PartitionState asFormed(PartitionId partition, Epoch epoch, KeyRange range) {
+        return initial(partition, epoch, range).after(INITIAL_POSITION);
     }
 
     /// Returns the state of an empty replica with an empty log.
@@ -240,7 +240,7 @@ public record PartitionState(
                         updated = updated.withDropped(TableRules.keyspace(put.key()).value());
                     } else if (put.key().startsWith(TableRules.PREFIX)) {
                         updated = updated.withRules(put.key(), put.value());
-                    } else if (put.key().equals(ExpirySweep.KEY)) {
+                    } else if (put.key().equals(TtlSweep.KEY)) {
                         updated = updated.withSweep(put.value());
                     } else if (put.key().equals(Descriptor.KEY)) {
                         updated = updated.withDescriptor(put.value());
@@ -260,7 +260,7 @@ public record PartitionState(
                         updated = updated.in((Merging) null);
                 case Mutation.Delete delete when delete.key().startsWith(TableRules.PREFIX) ->
                         updated = updated.withRules(delete.key(), null);
-                case Mutation.Delete delete when delete.key().equals(ExpirySweep.KEY) ->
+                case Mutation.Delete delete when delete.key().equals(TtlSweep.KEY) ->
                         updated = updated.withSweep(null);
                 case Mutation.Delete delete when Space.COUNTED.holds(delete.key()) ->
                         updated = updated.withCounted(delete.key(), false);
@@ -268,9 +268,9 @@ public record PartitionState(
                 case Mutation.DeleteRange removal -> removals.add(removal);
             }
         }
-        KeyRange absorbed = absorbedBy(updated);
-        if (absorbed != null) {
-            locked += locksWithin.applyAsLong(absorbed);
+        KeyRange mergedRange = rangeMergedBy(updated);
+        if (mergedRange != null) {
+            locked += locksWithin.applyAsLong(mergedRange);
         }
         for (Mutation.DeleteRange removal : removals) {
             locked -= locked == 0 ? 0 : locksOf(removal, updated.range(), locksWithin);
@@ -279,7 +279,7 @@ public record PartitionState(
                 updated.descriptor,
                 progress.at(position, entry),
                 Math.max(0, locked),
-                lastDeletes.after(entry, absorbed != null),
+                lastDeletes.after(entry, mergedRange != null),
                 updated.tables,
                 updated.splits,
                 updated.merging);
@@ -294,7 +294,7 @@ public record PartitionState(
     }
 
     private PartitionState withSweep(@Nullable Bytes stored) {
-        return with(tables.with(ExpirySweep.decode(stored)), splits);
+        return with(tables.with(TtlSweep.decode(stored)), splits);
     }
 
     /// Ignores the marker of a split's child.
@@ -306,24 +306,24 @@ public record PartitionState(
 
     /// Returns how many of the counted locks a range deletion removes.
     private static long locksOf(
-            Mutation.DeleteRange removal, KeyRange held, ToLongFunction<KeyRange> locksWithin) {
+            Mutation.DeleteRange removal, KeyRange owned, ToLongFunction<KeyRange> locksWithin) {
         if (!Space.TXN.holds(removal.start()) || !Space.TXN.holds(removal.end())) {
             return 0;
         }
         KeyRange removed = new KeyRange(Space.inner(removal.start()), Space.inner(removal.end()));
-        return held.contains(removed) ? locksWithin.applyAsLong(removed) : 0;
+        return owned.contains(removed) ? locksWithin.applyAsLong(removed) : 0;
     }
 
     /// A lock copied by a merge is counted only once the range includes it.
-    private static boolean isLockWithin(KeyRange held, Bytes storeKey) {
-        return LockRecord.isLockKey(storeKey) && held.contains(Space.inner(storeKey));
+    private static boolean isLockWithin(KeyRange owned, Bytes storeKey) {
+        return LockRecord.isLockKey(storeKey) && owned.contains(Space.inner(storeKey));
     }
 
     /// Returns the neighbour's range if `next` is the first state to include it, or else null.
-    private @Nullable KeyRange absorbedBy(PartitionState next) {
-        return merging.orElse(null) instanceof Merging.Absorbing absorbing
-                        && next.range().contains(absorbing.range())
-                ? absorbing.range()
+    private @Nullable KeyRange rangeMergedBy(PartitionState next) {
+        return merging.orElse(null) instanceof Merging.Receiving receiving
+                        && next.range().contains(receiving.range())
+                ? receiving.range()
                 : null;
     }
 
@@ -331,8 +331,8 @@ public record PartitionState(
     /// not it was created here, and its keys must not be cleaned up.
     private PartitionState in(@Nullable Merging next) {
         TreeMap<PartitionId, SplitManifest> kept = new TreeMap<>(splits);
-        if (next instanceof Merging.Absorbing absorbing) {
-            kept.values().removeIf(split -> split.range().overlaps(absorbing.range()));
+        if (next instanceof Merging.Receiving receiving) {
+            kept.values().removeIf(split -> split.range().overlaps(receiving.range()));
         }
         return withSplits(Collections.unmodifiableSequencedMap(kept))
                 .withMerging(Optional.ofNullable(next));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// under the table's keyspace as a checksum followed by a `kvasir.internal.v1.TableRules`.
 ///
 /// @param version increases with each change by the control plane
-/// @param expiry empty if TTL is disabled
+/// @param ttl empty if TTL is disabled
 /// @param indexes the indexes to maintain
 /// @param keyAttributes the names of the table's key attributes, which every index projects
 /// @param feeds the progress of each global index
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bulk the rules for backups, imports and global tables
 public record TableRules(
         long version,
-        Optional<ExpiryRule> expiry,
+        Optional<TtlRule> ttl,
         List<Index> indexes,
         List<String> keyAttributes,
         List<FeedProgress> feeds,
@@ -50,24 +50,21 @@ public record TableRules(
     }
 
     /// Creates rules without indexes.
-    public TableRules(long version, Optional<ExpiryRule> expiry) {
-        this(version, expiry, List.of());
+    public TableRules(long version, Optional<TtlRule> ttl) {
+        this(version, ttl, List.of());
     }
 
     /// Creates rules without global indexes.
-    public TableRules(long version, Optional<ExpiryRule> expiry, List<Index> indexes) {
-        this(version, expiry, indexes, List.of());
+    public TableRules(long version, Optional<TtlRule> ttl, List<Index> indexes) {
+        this(version, ttl, indexes, List.of());
     }
 
     /// Creates rules as the control plane assigns them, without any index progress.
     public TableRules(
-            long version,
-            Optional<ExpiryRule> expiry,
-            List<Index> indexes,
-            List<String> keyAttributes) {
+            long version, Optional<TtlRule> ttl, List<Index> indexes, List<String> keyAttributes) {
         this(
                 version,
-                expiry,
+                ttl,
                 indexes,
                 keyAttributes,
                 List.of(),
@@ -76,28 +73,26 @@ public record TableRules(
                 BulkRules.NONE);
     }
 
-    public TableRules with(Optional<ExpiryRule> other) {
+    public TableRules with(Optional<TtlRule> other) {
         return new TableRules(
                 version, other, indexes, keyAttributes, feeds, sessions, streams, bulk);
     }
 
     public TableRules with(List<FeedProgress> other) {
-        return new TableRules(
-                version, expiry, indexes, keyAttributes, other, sessions, streams, bulk);
+        return new TableRules(version, ttl, indexes, keyAttributes, other, sessions, streams, bulk);
     }
 
     public TableRules with(FeedSessions other) {
-        return new TableRules(version, expiry, indexes, keyAttributes, feeds, other, streams, bulk);
+        return new TableRules(version, ttl, indexes, keyAttributes, feeds, other, streams, bulk);
     }
 
     public TableRules with(TableStreams other) {
-        return new TableRules(
-                version, expiry, indexes, keyAttributes, feeds, sessions, other, bulk);
+        return new TableRules(version, ttl, indexes, keyAttributes, feeds, sessions, other, bulk);
     }
 
     public TableRules with(BulkRules other) {
         return new TableRules(
-                version, expiry, indexes, keyAttributes, feeds, sessions, streams, other);
+                version, ttl, indexes, keyAttributes, feeds, sessions, streams, other);
     }
 
     public List<Index> localIndexes() {
@@ -111,7 +106,7 @@ public record TableRules(
 
     /// Whether all backfills that the rules require are complete.
     public boolean isSettled() {
-        return (expiry.isEmpty() || expiry.get().walk().isEmpty())
+        return (ttl.isEmpty() || ttl.get().walk().isEmpty())
                 && feeds.stream().allMatch(feed -> feed.walk().isEmpty());
     }
 
@@ -147,9 +142,9 @@ public record TableRules(
                 BulkRules.fromWire(wire));
     }
 
-    private static ExpiryRule fromWire(io.kvasir.proto.internal.v1.ExpiryRule wire) {
+    private static TtlRule fromWire(io.kvasir.proto.internal.v1.ExpiryRule wire) {
         ExpiryWalk walk = wire.getWalk();
-        return new ExpiryRule(
+        return new TtlRule(
                 Bytes.utf8(wire.getAttribute()),
                 wire.getSince(),
                 wire.getReturnsExpired(),
@@ -167,7 +162,7 @@ public record TableRules(
         streams.all().forEach(stream -> wire.addStreams(stream.toWire()));
         wire.setTrimmed(streams.trimmed());
         bulk.addTo(wire);
-        expiry.ifPresent(rule -> {
+        ttl.ifPresent(rule -> {
             ExpiryWalk.Builder walk = ExpiryWalk.newBuilder().setDone(rule.walk().isEmpty());
             rule.walk().ifPresent(next -> walk.setNext(ItemCodec.toWire(next)));
             wire.getExpiryBuilder()

@@ -52,9 +52,9 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
     }
 
     /// Counts the open shards in a partition's range.
-    public int openShards(KeyRange held) {
+    public int openShards(KeyRange owned) {
         return current()
-                .map(stream -> (int) stream.shardsOf(held).stream().filter(Shard::isOpen).count())
+                .map(stream -> (int) stream.shardsOf(owned).stream().filter(Shard::isOpen).count())
                 .orElse(0);
     }
 
@@ -88,14 +88,14 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
     /// Ensures that each key has exactly one open shard in the current stream, and none in the
     /// others.
     ///
-    /// @param held the partition's range
+    /// @param owned the partition's range
     /// @param version the latest version assigned
     private TableStreams settled(
-            PartitionId partition, KeyRange held, KeyspaceId table, long version) {
+            PartitionId partition, KeyRange owned, KeyspaceId table, long version) {
         Optional<StreamRule> current = current();
         return map(rule ->
                 current.equals(Optional.of(rule))
-                        ? opened(rule, partition, held, table, version)
+                        ? opened(rule, partition, owned, table, version)
                         : rule.with(
                                 rule.shards().stream()
                                         .map(shard -> shard.closedAt(version))
@@ -103,8 +103,12 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
     }
 
     private static StreamRule opened(
-            StreamRule rule, PartitionId partition, KeyRange held, KeyspaceId table, long version) {
-        KeyRange keys = held.intersection(GlobalKey.keyspaceRange(table));
+            StreamRule rule,
+            PartitionId partition,
+            KeyRange owned,
+            KeyspaceId table,
+            long version) {
+        KeyRange keys = owned.intersection(GlobalKey.keyspaceRange(table));
         List<KeyRange> uncovered = new ArrayList<>();
         if (keys != null) {
             uncovered.add(keys);
@@ -218,8 +222,8 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
 
     /// Returns only the shards of the partition's own range, because it may be stale about the
     /// others.
-    private static List<Shard> shards(TableStreams known, StreamRule rule, KeyRange held) {
-        return known.stream(rule.number()).map(each -> each.shardsOf(held)).orElse(List.of());
+    private static List<Shard> shards(TableStreams known, StreamRule rule, KeyRange owned) {
+        return known.stream(rule.number()).map(each -> each.shardsOf(owned)).orElse(List.of());
     }
 
     private static List<Shard> joined(List<Shard> left, List<Shard> right) {

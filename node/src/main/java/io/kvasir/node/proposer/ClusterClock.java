@@ -84,7 +84,7 @@ public final class ClusterClock {
 
     /// Returns the time for TTL and stream retention, in seconds since 1970, or 0 if unknown. It is
     /// the lesser of the cluster time and the machine's clock, because deletion is irreversible.
-    public long expirySeconds() {
+    public long ttlSeconds() {
         long own = wallMillis.getAsLong();
         Sample sample = last;
         if (sample == null) {

@@ -52,7 +52,7 @@ final class CommitSpans {
                     .end(outcome instanceof Outcome.Applied ? null : ErrorCode.REJECTED.name());
         } else {
             span.end(
-                    (result instanceof AppendResult.Refused
+                    (result instanceof AppendResult.Rejected
                                     ? ErrorCode.REJECTED
                                     : ErrorCode.OUTCOME_UNKNOWN)
                             .name());

@@ -100,7 +100,7 @@ final class EntryComposer {
             }
             builder.addLast(chain.counts(lastNumber + 1, state, system != null));
         } catch (RuntimeException e) {
-            evaluated.forEach(each -> each.operation().answer(WriteFailures.notLeader()));
+            evaluated.forEach(each -> each.operation().respond(WriteFailures.notLeader()));
             if (system != null) {
                 system.done().complete(false);
             }
@@ -216,7 +216,7 @@ final class EntryComposer {
             queue.poll();
             queue.addFirst(woken);
             if (early != null) {
-                next.answer(early);
+                next.respond(early);
             }
         }
         chain.full = evaluated.size() == OPERATIONS_PER_ENTRY_MAX || chain.hasManyTables();

@@ -23,8 +23,8 @@ public final class IndexBacklogs {
     private final Map<Integer, Backlog> behind = new ConcurrentSkipListMap<>();
 
     /// @param index the index's name
-    /// @param room the number of writes that may be admitted; the index feed replenishes it
-    public record Backlog(KeyspaceId table, String index, long lagMs, AtomicLong room) {}
+    /// @param headroom the number of writes that may be admitted; the index feed replenishes it
+    public record Backlog(KeyspaceId table, String index, long lagMs, AtomicLong headroom) {}
 
     /// @param index the index's keyspace
     public void set(KeyspaceId index, Backlog backlog) {
@@ -47,7 +47,7 @@ public final class IndexBacklogs {
 
     private boolean isAdmitted(Operation operation) {
         Optional<Map.Entry<Integer, Backlog>> full = full(operation.command);
-        full.ifPresent(each -> operation.answer(throttled(each.getKey(), each.getValue())));
+        full.ifPresent(each -> operation.respond(throttled(each.getKey(), each.getValue())));
         return full.isEmpty();
     }
 
@@ -61,7 +61,7 @@ public final class IndexBacklogs {
         return behind.entrySet().stream()
                 .filter(each -> tables.contains(each.getValue().table))
                 .filter(each ->
-                        each.getValue().room.getAndUpdate(left -> Math.max(0, left - 1)) <= 0)
+                        each.getValue().headroom.getAndUpdate(left -> Math.max(0, left - 1)) <= 0)
                 .findFirst();
     }
 

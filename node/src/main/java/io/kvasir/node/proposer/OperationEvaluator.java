@@ -42,7 +42,7 @@ final class OperationEvaluator {
                         view,
                         state.locks() > 0 || mayLock,
                         state.tables()),
-                state.tables().rules().isEmpty() ? 0 : clock.expirySeconds().getAsLong());
+                state.tables().rules().isEmpty() ? 0 : clock.ttlSeconds().getAsLong());
     }
 
     /// Returns the failure of an operation that must not be evaluated, or null if it may be.

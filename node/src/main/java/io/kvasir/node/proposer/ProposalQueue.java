@@ -136,7 +136,7 @@ final class ProposalQueue {
     void rejectAll() {
         unparkAll();
         for (Operation next = poll(); next != null; next = poll()) {
-            next.answer(WriteFailures.notLeader());
+            next.respond(WriteFailures.notLeader());
         }
         for (var next = pollSystem(); next != null; next = pollSystem()) {
             next.done().complete(false);

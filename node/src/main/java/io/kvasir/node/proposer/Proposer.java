@@ -139,7 +139,7 @@ public final class Proposer {
                             ? WriteFailures.rejected(
                                     "the node has just started and is waiting for the cluster time")
                             : WriteFailures.notLeader();
-            submission.operations().forEach(operation -> operation.answer(failure));
+            submission.operations().forEach(operation -> operation.respond(failure));
             return submission.reply();
         }
         List<Operation> admitted = indexBacklogs.admitted(submission.operations());
@@ -147,7 +147,7 @@ public final class Proposer {
         schedule();
         if (!rejected.isEmpty()) {
             metrics.rejectedFull.increment(rejected.size());
-            rejected.forEach(each -> each.answer(WriteFailures.queueFull(each.keyspace)));
+            rejected.forEach(each -> each.respond(WriteFailures.queueFull(each.keyspace)));
         }
         return submission.reply();
     }
@@ -185,8 +185,8 @@ public final class Proposer {
     }
 
     /// Returns the time for TTL, in seconds since 1970, or 0 if unknown.
-    public long expirySeconds() {
-        return clock.expirySeconds().getAsLong();
+    public long ttlSeconds() {
+        return clock.ttlSeconds().getAsLong();
     }
 
     /// Returns the indexes that are throttling writes.
@@ -287,7 +287,7 @@ public final class Proposer {
         chain = null;
         if (old != null) {
             for (List<Operation> operations : old.retries.values()) {
-                operations.forEach(operation -> operation.answer(WriteFailures.notLeader()));
+                operations.forEach(operation -> operation.respond(WriteFailures.notLeader()));
             }
             old.retries.clear();
         }
@@ -344,19 +344,19 @@ public final class Proposer {
                 // Responses to the same call then share a message.
                 Burst.run(() -> {
                     for (Evaluated each : inFlight.operations()) {
-                        each.operation().answer(each.outcome(), position.index());
+                        each.operation().respond(each.outcome(), position.index());
                     }
                 });
                 finishSystem(inFlight, true);
             }
             case AppendResult.Committed(var _, Outcome.Ignored(String reason)) ->
                     onWithoutEffect(inFlight, reason);
-            case AppendResult.Refused(String reason) -> onWithoutEffect(inFlight, reason);
+            case AppendResult.Rejected(String reason) -> onWithoutEffect(inFlight, reason);
             case AppendResult.Unknown(String reason) -> {
                 current.broken = true;
                 for (Evaluated each : inFlight.operations()) {
                     each.operation()
-                            .answer(
+                            .respond(
                                     each.changes()
                                             ? WriteFailures.unknown(reason)
                                             : WriteFailures.rejected(reason));
@@ -388,10 +388,10 @@ public final class Proposer {
             Operation operation = each.operation();
             operation.attempts++;
             if (current != chain) {
-                operation.answer(
+                operation.respond(
                         leading ? WriteFailures.rejected(reason) : WriteFailures.notLeader());
             } else if (operation.attempts >= EVALUATIONS_MAX) {
-                operation.answer(WriteFailures.rejected(reason));
+                operation.respond(WriteFailures.rejected(reason));
             } else {
                 retries.add(operation);
             }

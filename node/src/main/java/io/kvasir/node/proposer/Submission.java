@@ -83,12 +83,12 @@ final class Submission {
             return true;
         }
 
-        void answer(CommandOutcome outcome, long appliedIndex) {
-            submission.answer(slot, outcome, appliedIndex);
+        void respond(CommandOutcome outcome, long appliedIndex) {
+            submission.respond(slot, outcome, appliedIndex);
         }
 
-        void answer(CommandOutcome outcome) {
-            answer(outcome, 0);
+        void respond(CommandOutcome outcome) {
+            respond(outcome, 0);
         }
     }
 
@@ -113,7 +113,7 @@ final class Submission {
         return operations;
     }
 
-    private void answer(int slot, CommandOutcome outcome, long index) {
+    private void respond(int slot, CommandOutcome outcome, long index) {
         synchronized (this) {
             if (outcomes[slot] != null) {
                 throw new IllegalStateException("operation " + slot + " was completed twice");

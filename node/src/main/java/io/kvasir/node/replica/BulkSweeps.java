@@ -50,12 +50,12 @@ final class BulkSweeps {
                     if (pass == null
                             || !pass.epoch.equals(state.epoch())
                             || (pass.rest == null && pass.rulesVersion != rules.version())) {
-                        KeyRange held = state.range().intersection(GlobalKey.keyspaceRange(table));
+                        KeyRange owned = state.range().intersection(GlobalKey.keyspaceRange(table));
                         pass =
                                 new Pass(
                                         state.epoch(),
                                         rules.version(),
-                                        held == null ? null : Space.TOMBSTONE.range(held));
+                                        owned == null ? null : Space.TOMBSTONE.range(owned));
                     }
                     known.put(
                             keyspace,

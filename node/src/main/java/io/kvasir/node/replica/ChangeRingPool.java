@@ -17,12 +17,12 @@ public final class ChangeRingPool {
 
     private record RingKey(PartitionId partition, KeyspaceId keyspace) {}
 
-    private record Held(ChangeRings owner, ChangeRing ring, long polledNanos) {}
+    private record PooledRing(ChangeRings owner, ChangeRing ring, long polledNanos) {}
 
     private final long bytesMax;
 
     /// Least recently polled first.
-    private final SequencedMap<RingKey, Held> rings = new LinkedHashMap<>();
+    private final SequencedMap<RingKey, PooledRing> rings = new LinkedHashMap<>();
 
     private long bytes;
 
@@ -40,8 +40,8 @@ public final class ChangeRingPool {
             release(rings.firstEntry().getKey());
         }
         RingKey key = new RingKey(partition, keyspace);
-        Held held = rings.get(key);
-        ChangeRing ring = held == null ? null : held.ring();
+        PooledRing pooled = rings.get(key);
+        ChangeRing ring = pooled == null ? null : pooled.ring();
         if (ring == null || !owner.isAttached(keyspace, ring) || mayGrow(ring)) {
             int capacity =
                     ring == null
@@ -55,7 +55,7 @@ public final class ChangeRingPool {
             ring = new ChangeRing(capacity);
             owner.attach(keyspace, ring);
         }
-        rings.putLast(key, new Held(owner, ring, nowNanos));
+        rings.putLast(key, new PooledRing(owner, ring, nowNanos));
         return Optional.of(ring);
     }
 
@@ -68,10 +68,10 @@ public final class ChangeRingPool {
     }
 
     private void release(RingKey key) {
-        Held held = rings.remove(key);
-        if (held != null) {
-            held.owner().detach(key.keyspace(), held.ring());
-            bytes -= bytes(held.ring().capacity());
+        PooledRing pooled = rings.remove(key);
+        if (pooled != null) {
+            pooled.owner().detach(key.keyspace(), pooled.ring());
+            bytes -= bytes(pooled.ring().capacity());
         }
     }
 

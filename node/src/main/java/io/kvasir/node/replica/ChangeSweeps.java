@@ -38,16 +38,16 @@ final class ChangeSweeps {
                                 before != null && before.epoch.equals(state.epoch())
                                         ? before
                                         : new Swept(state.epoch(), new HashMap<>()));
-        for (KeyRange heard : IndexFeeds.consumed(state)) {
+        for (KeyRange removedRange : IndexFeeds.consumed(state)) {
             // Not from the beginning: it would go through all that was removed before.
-            Bytes end = Objects.requireNonNull(heard.end());
-            Bytes before = known.ends.getOrDefault(heard.start(), heard.start());
+            Bytes end = Objects.requireNonNull(removedRange.end());
+            Bytes before = known.ends.getOrDefault(removedRange.start(), removedRange.start());
             // A new index has consumed nothing yet.
-            Bytes from = before.compareTo(end) > 0 ? heard.start() : before;
+            Bytes from = before.compareTo(end) > 0 ? removedRange.start() : before;
             if (from.compareTo(end) < 0) {
                 KeyRange rest = new KeyRange(from, end);
-                if (!holdsAny(replica, rest) || replica.removeHeard(rest)) {
-                    known.ends.put(heard.start(), end);
+                if (!holdsAny(replica, rest) || replica.removeDelivered(rest)) {
+                    known.ends.put(removedRange.start(), end);
                 }
             }
         }

@@ -9,14 +9,14 @@ import java.util.function.BooleanSupplier;
 /// A set of futures that wait for conditions without blocking threads. Signalling is almost free
 /// while there are no waiters.
 final class ConditionWaiters {
-    private record Waiter(BooleanSupplier condition, CompletableFuture<Boolean> told) {
+    private record Waiter(BooleanSupplier condition, CompletableFuture<Boolean> notified) {
         /// @return whether the waiter is done
         boolean look() {
             if (!condition.getAsBoolean()) {
                 return false;
             }
             // Asynchronous, so that dependent work does not run on the signalling thread.
-            told.completeAsync(() -> true);
+            notified.completeAsync(() -> true);
             return true;
         }
     }
@@ -39,7 +39,7 @@ final class ConditionWaiters {
         waiters.add(waiter);
         // The condition may have become true before the waiter was registered.
         changed();
-        return waiter.told()
+        return waiter.notified()
                 .completeOnTimeout(false, nanosMax, TimeUnit.NANOSECONDS)
                 .whenComplete((_, _) -> waiters.remove(waiter));
     }

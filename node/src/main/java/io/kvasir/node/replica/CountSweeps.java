@@ -117,9 +117,9 @@ final class CountSweeps {
         return Optional.ofNullable(found[0]).map(key -> GlobalKey.keyspaceOf(Space.inner(key)));
     }
 
-    private static Optional<KeyRange> behind(KeyRange held, KeyspaceId table) {
+    private static Optional<KeyRange> behind(KeyRange owned, KeyspaceId table) {
         return Optional.ofNullable(GlobalKey.keyspaceRange(table).end())
-                .map(end -> held.intersection(new KeyRange(end, null)));
+                .map(end -> owned.intersection(new KeyRange(end, null)));
     }
 
     private void recount(Replica replica, KeyspaceId keyspace) {
@@ -147,13 +147,14 @@ final class CountSweeps {
     static Optional<Recount> look(Replica replica, KeyspaceId keyspace) {
         for (int attempt = 0; attempt < BEGINNINGS_MAX; attempt++) {
             PartitionState state = replica.state();
-            KeyRange held = state.range().intersection(GlobalKey.keyspaceRange(keyspace));
-            if (held == null) {
+            KeyRange owned = state.range().intersection(GlobalKey.keyspaceRange(keyspace));
+            if (owned == null) {
                 return Optional.empty();
             }
-            SequencedMap<Bytes, Bytes> records = records(replica.store(), held);
-            Look look = new Look(replica, state);
-            replica.store().scan(Space.ITEM.range(held), Direction.FORWARD, Tier.BULK, look::visit);
+            SequencedMap<Bytes, Bytes> records = records(replica.store(), owned);
+            SnapshotScan look = new SnapshotScan(replica, state);
+            replica.store()
+                    .scan(Space.ITEM.range(owned), Direction.FORWARD, Tier.BULK, look::visit);
             if (look.isOfOneMoment()) {
                 return Optional.of(
                         new Recount(
@@ -170,7 +171,7 @@ final class CountSweeps {
 
     /// A scan of one store snapshot, taken before the first visit. The snapshot matches the state
     /// if no further entry had started to apply by then.
-    private static final class Look {
+    private static final class SnapshotScan {
         private final Replica replica;
         private final PartitionState state;
         private boolean begun;
@@ -179,7 +180,7 @@ final class CountSweeps {
         private long bytes;
         private LocalIndexSizes indexes = LocalIndexSizes.NONE;
 
-        Look(Replica replica, PartitionState state) {
+        SnapshotScan(Replica replica, PartitionState state) {
             this.replica = replica;
             this.state = state;
         }

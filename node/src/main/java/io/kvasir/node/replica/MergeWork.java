@@ -4,7 +4,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
-import io.kvasir.node.partition.Merging.Absorbing;
+import io.kvasir.node.partition.Merging.Receiving;
 import io.kvasir.node.partition.Merging.Sealed;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.maintenance.StrayEntries;
@@ -72,9 +72,9 @@ public final class MergeWork {
     /// @return whether the partition now owns both ranges
     public boolean run(Replica left, MergeTask task) {
         long begunNanos = System.nanoTime();
-        boolean absorbed = attempt(left, task);
-        (absorbed ? done : brokenOff).record(System.nanoTime() - begunNanos, TimeUnit.NANOSECONDS);
-        return absorbed;
+        boolean merged = attempt(left, task);
+        (merged ? done : brokenOff).record(System.nanoTime() - begunNanos, TimeUnit.NANOSECONDS);
+        return merged;
     }
 
     private boolean attempt(Replica left, MergeTask task) {
@@ -175,7 +175,7 @@ public final class MergeWork {
             log((state, nowMs, view) ->
                     Merges.begin(
                             state, task.epoch(), task.right().id(), task.right().range(), number));
-            requireAbsorbed();
+            requireMergedIn();
             steps.reached(Step.BEGUN, left.partition());
             PartitionState right = pull();
             left.proposer().clock().onForeignRecords();
@@ -186,7 +186,7 @@ public final class MergeWork {
             }
             steps.reached(Step.MERGED, left.partition());
             // A ReadIndex round sends followers the commit index before the next heartbeat.
-            var _ = left.log().readFence();
+            var _ = left.log().readBarrier();
             LOG.info(
                     "{} has merged {}: {} records in {} ms, sealed for {} ms",
                     left.partition(),
@@ -215,14 +215,14 @@ public final class MergeWork {
 
         /// @return the neighbour's sealed state
         private PartitionState pull() throws IOException {
-            AbsorbedRecords absorbed =
-                    new AbsorbedRecords(task.right().range(), seal(), left.store(), this::absorb);
-            AbsorbedRecords.Copy copy = take(absorbed, /* ahead= */ true);
+            MergedRecords merged =
+                    new MergedRecords(task.right().range(), seal(), left.store(), this::mergeIn);
+            MergedRecords.Copy copy = take(merged, /* ahead= */ true);
             if (!copy.isSealed()) {
                 steps.reached(Step.COPIED, left.partition());
-                requireAbsorbed();
+                requireMergedIn();
                 sealedNanos = System.nanoTime();
-                copy = take(absorbed, /* ahead= */ false);
+                copy = take(merged, /* ahead= */ false);
             }
             PartitionState right = copy.state();
             if (!copy.isSealed()
@@ -237,9 +237,8 @@ public final class MergeWork {
             return new Sealed(left.partition(), task.epoch());
         }
 
-        private AbsorbedRecords.Copy take(AbsorbedRecords absorbed, boolean ahead)
-                throws IOException {
-            AbsorbedRecords.Copy copy = absorbed.nextCopy();
+        private MergedRecords.Copy take(MergedRecords merged, boolean ahead) throws IOException {
+            MergedRecords.Copy copy = merged.nextCopy();
             ReplicaImport incoming = new ReplicaImport(copy);
             pull(
                     new SealedSource.Request(
@@ -281,20 +280,20 @@ public final class MergeWork {
             throw last;
         }
 
-        private void absorb(List<Mutation> piece) {
+        private void mergeIn(List<Mutation> piece) {
             long before = records;
-            log((state, nowMs, view) -> Merges.absorb(state, number, before, piece, view));
+            log((state, nowMs, view) -> Merges.mergeIn(state, number, before, piece, view));
             records += piece.size();
-            requireAbsorbed();
+            requireMergedIn();
             steps.reached(Step.ABSORBING, left.partition());
         }
 
         /// Checks that the logged entries took effect and that no other attempt has started.
-        private void requireAbsorbed() {
+        private void requireMergedIn() {
             boolean so =
-                    left.state().merging().orElse(null) instanceof Absorbing absorbing
-                            && absorbing.attempt() == number
-                            && absorbing.records() == records
+                    left.state().merging().orElse(null) instanceof Receiving receiving
+                            && receiving.attempt() == number
+                            && receiving.records() == records
                             && left.state().epoch().equals(task.epoch());
             if (!so) {
                 throw new MergeInterruptedException("it no longer leads, or the merge was aborted");

@@ -14,7 +14,7 @@ import io.kvasir.node.partition.maintenance.StrayEntries;
 import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
@@ -38,7 +38,7 @@ final class PartitionStateMachine implements StateMachine {
     private static final long RECLAIMED_BYTES_MIN = 16L << 20;
 
     private final PartitionStore store;
-    private final CopySource copies;
+    private final SnapshotSource snapshots;
     private final FaultHandler faults;
     private final AppliedIndex applied = new AppliedIndex();
     private final ChangeLogEnds changes = new ChangeLogEnds();
@@ -62,10 +62,13 @@ final class PartitionStateMachine implements StateMachine {
     private volatile @Nullable ReplicaImport copying;
 
     private PartitionStateMachine(
-            PartitionStore store, PartitionState state, CopySource copies, FaultHandler faults) {
+            PartitionStore store,
+            PartitionState state,
+            SnapshotSource snapshots,
+            FaultHandler faults) {
         this.store = store;
         this.state = state;
-        this.copies = copies;
+        this.snapshots = snapshots;
         this.faults = faults;
         visible = state.applied().index();
         visibleDeletes = state.lastDeletes();
@@ -74,10 +77,13 @@ final class PartitionStateMachine implements StateMachine {
 
     /// Durably writes the initial state to a new, empty store.
     static PartitionStateMachine create(
-            PartitionStore store, PartitionState initial, CopySource copies, FaultHandler faults) {
+            PartitionStore store,
+            PartitionState initial,
+            SnapshotSource snapshots,
+            FaultHandler faults) {
         store.write(List.of(initial.descriptorMutation(), initial.appliedMutation()));
         store.flush().join();
-        return new PartitionStateMachine(store, initial, copies, faults);
+        return new PartitionStateMachine(store, initial, snapshots, faults);
     }
 
     /// Opens the state machine of an existing store; null if the store has no state because its
@@ -85,13 +91,13 @@ final class PartitionStateMachine implements StateMachine {
     ///
     /// @throws io.kvasir.node.store.CorruptionException if the stored state is corrupt
     static @Nullable PartitionStateMachine open(
-            PartitionStore store, CopySource copies, FaultHandler faults) {
+            PartitionStore store, SnapshotSource snapshots, FaultHandler faults) {
         PartitionState state = load(store);
         if (state == null) {
             return null;
         }
         finishClearing(store, state);
-        return new PartitionStateMachine(store, state, copies, faults);
+        return new PartitionStateMachine(store, state, snapshots, faults);
     }
 
     /// A neighbour's leftovers are cleared by writes after the entry that starts its merge. A crash
@@ -145,10 +151,10 @@ final class PartitionStateMachine implements StateMachine {
     }
 
     /// Sets the leadership listener and delivers any change that it missed.
-    synchronized void listen(Consumer<Leadership> told) {
-        listener = told;
+    synchronized void listen(Consumer<Leadership> callback) {
+        listener = callback;
         if (missed != null) {
-            told.accept(missed);
+            callback.accept(missed);
             missed = null;
         }
     }
@@ -159,13 +165,13 @@ final class PartitionStateMachine implements StateMachine {
     }
 
     /// Sets the listener called on the apply thread when there may be a split to finish.
-    void onSplit(Runnable told) {
-        splitListener = told;
+    void onSplit(Runnable listener) {
+        splitListener = listener;
     }
 
     /// Sets the listener called on the apply thread when there are changes for global indexes.
-    void onIndexChange(Runnable told) {
-        indexChangeListener = told;
+    void onIndexChange(Runnable listener) {
+        indexChangeListener = listener;
     }
 
     /// Records that a split's child was created here and deletes only its keys, since other splits
@@ -205,22 +211,22 @@ final class PartitionStateMachine implements StateMachine {
     /// after a crash are never read and are deleted again.
     ///
     /// @return false, deleting nothing, if any record in the range is still needed
-    boolean removeHeard(KeyRange range) {
+    boolean removeDelivered(KeyRange range) {
         synchronized (writing) {
-            Optional<KeyRange> heard =
+            Optional<KeyRange> removedRange =
                     IndexFeeds.consumed(state).stream()
                             .filter(each -> each.contains(range))
                             .findAny();
-            if (heard.isEmpty() || !StrayEntries.mayGo(state)) {
+            if (removedRange.isEmpty() || !StrayEntries.mayGo(state)) {
                 return false;
             }
-            boolean hasFiles = store.storedBytes(heard.get()) >= RECLAIMED_BYTES_MIN;
+            boolean hasFiles = store.storedBytes(removedRange.get()) >= RECLAIMED_BYTES_MIN;
             store.write(
                     List.of(
                             new Mutation.DeleteRange(
                                     range.start(), Objects.requireNonNull(range.end()))));
             if (hasFiles) {
-                store.reclaim(heard.get());
+                store.reclaim(removedRange.get());
             }
             return true;
         }
@@ -251,7 +257,7 @@ final class PartitionStateMachine implements StateMachine {
                     Transition.apply(
                             before, position, entry, range -> Splits.locksWithin(store, range));
             Optional<KeyRange> neighbour =
-                    absorbedFrom(before, transition.state())
+                    mergedFrom(before, transition.state())
                             .filter(_ -> StraySweeps.mayHoldAny(store, before));
             take(transition);
             // Not earlier: a split's child could be seeded from a store that still lists the split.
@@ -273,15 +279,15 @@ final class PartitionStateMachine implements StateMachine {
     }
 
     /// The neighbour's range, if this entry starts a merge attempt.
-    private static Optional<KeyRange> absorbedFrom(PartitionState before, PartitionState after) {
+    private static Optional<KeyRange> mergedFrom(PartitionState before, PartitionState after) {
         return after.merging().equals(before.merging()) ? Optional.empty() : justBegun(after);
     }
 
     /// The neighbour's range, if a merge attempt has started but has no records yet.
     private static Optional<KeyRange> justBegun(PartitionState state) {
-        return state.merging().orElse(null) instanceof Merging.Absorbing absorbing
-                        && absorbing.records() == 0
-                ? Optional.of(absorbing.range())
+        return state.merging().orElse(null) instanceof Merging.Receiving receiving
+                        && receiving.records() == 0
+                ? Optional.of(receiving.range())
                 : Optional.empty();
     }
 
@@ -324,15 +330,15 @@ final class PartitionStateMachine implements StateMachine {
 
     @Override
     public LogPosition install(Member source, LogPosition atLeast) throws IOException {
-        try (StagedCopy copy = store.stage()) {
-            ReplicaImport incoming = new ReplicaImport(copy);
+        try (StagedSnapshot snapshot = store.stage()) {
+            ReplicaImport incoming = new ReplicaImport(snapshot);
             copying = incoming;
-            copies.pull(source.replica().node(), partition(), atLeast.index(), incoming);
+            snapshots.pull(source.replica().node(), partition(), atLeast.index(), incoming);
             LogPosition position = incoming.finished();
             synchronized (writing) {
                 visible = position.index();
                 rings.recordSnapshot(visible);
-                copy.commit();
+                snapshot.commit();
                 PartitionState installed = load(store);
                 if (installed == null || !installed.partition().equals(partition())) {
                     throw new IllegalStateException(
@@ -346,7 +352,7 @@ final class PartitionStateMachine implements StateMachine {
                 visibleDeletes = installed.lastDeletes();
                 applied.set(installed.applied().index());
             }
-            copies.installed(partition());
+            snapshots.installed(partition());
             splitListener.run();
             return position;
         } catch (StoreClosedException e) {

@@ -97,7 +97,7 @@ public record RecoverySeed(
     private PartitionStore empty(NodeStore stores) {
         PartitionStore store = stores.create(partition.id());
         PartitionState first =
-                PartitionState.founded(partition.id(), partition.epoch(), partition.range());
+                PartitionState.asFormed(partition.id(), partition.epoch(), partition.range());
         store.write(List.of(first.descriptorMutation(), first.appliedMutation()));
         return store;
     }

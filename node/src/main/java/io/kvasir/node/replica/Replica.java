@@ -21,9 +21,9 @@ import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class Replica implements LedPartition {
     private final PartitionStateMachine machine;
     private final ReplicatedLog log;
     private final FaultHandler faults;
-    private final LeaderFence fences;
+    private final LeaderReadIndex leaderReadIndex;
     private final Staleness staleness = new Staleness();
     private final AtomicReference<@Nullable CompletableFuture<Long>> confirming =
             new AtomicReference<>();
@@ -74,11 +74,11 @@ public final class Replica implements LedPartition {
             PartitionStateMachine machine,
             ReplicatedLog log,
             FaultHandler faults,
-            LeaderFence fences,
+            LeaderReadIndex leaderReadIndex,
             ProposerMaker proposers) {
         this.self = self;
         this.machine = machine;
-        this.fences = fences;
+        this.leaderReadIndex = leaderReadIndex;
         this.log = log;
         this.faults = faults;
         this.leadership = log.leadership();
@@ -113,16 +113,16 @@ public final class Replica implements LedPartition {
     }
 
     /// Deletes change records, unless an index still needs one of them.
-    boolean removeHeard(KeyRange range) {
-        return machine.removeHeard(range);
+    boolean removeDelivered(KeyRange range) {
+        return machine.removeDelivered(range);
     }
 
-    void onSplit(Runnable told) {
-        machine.onSplit(told);
+    void onSplit(Runnable listener) {
+        machine.onSplit(listener);
     }
 
-    void onIndexChange(Runnable told) {
-        machine.onIndexChange(told);
+    void onIndexChange(Runnable listener) {
+        machine.onIndexChange(listener);
     }
 
     public PartitionId partition() {
@@ -145,8 +145,8 @@ public final class Replica implements LedPartition {
     }
 
     /// The time used for TTL, in epoch seconds; 0 if unknown.
-    public long expirySeconds() {
-        return proposer.expirySeconds();
+    public long ttlSeconds() {
+        return proposer.ttlSeconds();
     }
 
     public PartitionStore store() {
@@ -297,38 +297,41 @@ public final class Replica implements LedPartition {
     /// @param nowNanos a time read before this call
     /// @return the index that a read must have applied; fails if no leader confirms it
     public CompletableFuture<Long> confirm(long nowNanos) {
-        CompletableFuture<Long> asking = new CompletableFuture<>();
-        CompletableFuture<Long> inFlight = confirming.compareAndExchange(null, asking);
+        CompletableFuture<Long> pendingRequest = new CompletableFuture<>();
+        CompletableFuture<Long> inFlight = confirming.compareAndExchange(null, pendingRequest);
         if (inFlight != null) {
             return inFlight;
         }
         var _ =
-                fence().whenComplete((index, failure) -> {
-                    confirming.set(null);
-                    if (failure == null) {
-                        staleness.confirmed(nowNanos, index);
-                        asking.complete(index);
-                    } else {
-                        asking.completeExceptionally(failure);
-                    }
-                });
-        return asking;
+                readBarrier()
+                        .whenComplete((index, failure) -> {
+                            confirming.set(null);
+                            if (failure == null) {
+                                staleness.confirmed(nowNanos, index);
+                                pendingRequest.complete(index);
+                            } else {
+                                pendingRequest.completeExceptionally(failure);
+                            }
+                        });
+        return pendingRequest;
     }
 
-    private CompletableFuture<Long> fence() {
+    private CompletableFuture<Long> readBarrier() {
         if (leadership.ready()) {
-            return log.readFence()
+            return log.readBarrier()
                     .thenApply(result ->
                             switch (result) {
-                                case FenceResult.Passed(long index) -> index;
-                                case FenceResult.Failed(String reason) ->
+                                case ReadIndexResult.Passed(long index) -> index;
+                                case ReadIndexResult.Failed(String reason) ->
                                         throw new IllegalStateException(reason);
                             });
         }
         return log.leadership()
                 .leader()
                 .map(leader ->
-                        fences.pass(leader.node(), partition()).thenApply(LogPosition::index))
+                        leaderReadIndex
+                                .pass(leader.node(), partition())
+                                .thenApply(LogPosition::index))
                 .orElseGet(() ->
                         CompletableFuture.failedFuture(
                                 new IllegalStateException("no leader is known")));

@@ -86,14 +86,14 @@ public final class ReplicaExport {
     private Leftovers leftovers() {
         Leftovers known = leftovers;
         if (known == null) {
-            Leftovers told = new Leftovers(Merges.state(meta));
+            Leftovers reported = new Leftovers(Merges.state(meta));
             meta.forEach((key, value) -> {
-                if (!told.contains(key)) {
+                if (!reported.contains(key)) {
                     add(key, PartitionState.copied(key, value));
                 }
             });
-            leftovers = told;
-            return told;
+            leftovers = reported;
+            return reported;
         }
         return known;
     }

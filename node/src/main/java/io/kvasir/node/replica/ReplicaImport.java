@@ -5,7 +5,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.kvasir.model.Bytes;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.store.Checksum;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.proto.internal.v1.ReplicaHeader;
 import io.kvasir.proto.internal.v1.ReplicaRecords;
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A decoder of snapshot chunks into a staged copy. It rejects corrupt, missing and out-of-order
 /// data.
-final class ReplicaImport implements CopySource.ChunkReader {
-    private final StagedCopy copy;
+final class ReplicaImport implements SnapshotSource.ChunkReader {
+    private final StagedSnapshot snapshot;
     private final HashStream64 ofChunks = Hashing.xxh3_64().hashStream();
     private @Nullable LogPosition position;
     private @Nullable Bytes lastKey;
@@ -26,8 +26,8 @@ final class ReplicaImport implements CopySource.ChunkReader {
     private volatile long bytes;
     private boolean complete;
 
-    ReplicaImport(StagedCopy copy) {
-        this.copy = copy;
+    ReplicaImport(StagedSnapshot snapshot) {
+        this.snapshot = snapshot;
     }
 
     @Override
@@ -94,7 +94,7 @@ final class ReplicaImport implements CopySource.ChunkReader {
             throw new IOException("the header's log position does not match the records");
         }
         lastKey = key;
-        copy.put(key, PartitionState.copied(key, value));
+        snapshot.put(key, PartitionState.copied(key, value));
         received++;
         count(key.length() + value.length());
     }

@@ -53,9 +53,9 @@ public final class Replicas {
     private final ReplicaId self;
     private final NodeStore stores;
     private final ReplicationServer server;
-    private final CopySource copies;
+    private final SnapshotSource snapshots;
     private final MoveSteps moveSteps;
-    private final LeaderFence fences;
+    private final LeaderReadIndex leaderReadIndex;
     private final FaultHandler faults;
     private final Executor proposers;
     private final ProposerClock clock;
@@ -68,7 +68,7 @@ public final class Replicas {
             new ConcurrentSkipListMap<>();
     private final Set<PartitionId> stopped = new ConcurrentSkipListSet<>();
     private final TokenSweeps tokenSweeps = new TokenSweeps();
-    private final ExpirySweeps expirySweeps;
+    private final TtlSweeps ttlSweeps;
     private final ChangeSweeps changeSweeps = new ChangeSweeps();
     private final StreamTrims streamTrims = new StreamTrims();
     private final BulkSweeps bulkSweeps = new BulkSweeps();
@@ -85,8 +85,8 @@ public final class Replicas {
             ReplicaId self,
             NodeStore stores,
             ReplicationServer server,
-            CopySource copies,
-            LeaderFence fences,
+            SnapshotSource snapshots,
+            LeaderReadIndex leaderReadIndex,
             FaultHandler faults,
             Executor proposers,
             ProposerClock clock,
@@ -99,25 +99,25 @@ public final class Replicas {
         this.self = self;
         this.stores = stores;
         this.server = server;
-        this.copies = new WatchedCopies(copies, moveSteps);
+        this.snapshots = new ObservedSnapshotSource(snapshots, moveSteps);
         this.moveSteps = moveSteps;
-        this.fences = fences;
+        this.leaderReadIndex = leaderReadIndex;
         this.faults = faults;
         this.proposers = proposers;
         this.clock = clock;
         this.metrics = metrics;
         this.level = level;
         this.splits = splits;
-        this.expirySweeps = new ExpirySweeps(expiry);
+        this.ttlSweeps = new TtlSweeps(expiry);
         this.countSweeps =
                 new CountSweeps(() -> level.get().has(Level.TABLE_COUNTS), clock.nanos());
         this.splitWork =
-                new SplitWork(self, stores, server, this.copies, faults, splitSteps, this::run);
+                new SplitWork(self, stores, server, this.snapshots, faults, splitSteps, this::run);
     }
 
     /// Sets the listener called on the apply thread when a replica has changes for global indexes.
-    public void onIndexChanges(Consumer<Replica> told) {
-        indexChangeListener = told;
+    public void onIndexChanges(Consumer<Replica> listener) {
+        indexChangeListener = listener;
     }
 
     /// Opens the replicas on disk. A store is created before its log and dropped after it, so a
@@ -149,7 +149,7 @@ public final class Replicas {
     private boolean open(PartitionId partition) {
         try {
             PartitionStateMachine machine =
-                    PartitionStateMachine.open(stores.open(partition), copies, faults);
+                    PartitionStateMachine.open(stores.open(partition), snapshots, faults);
             if (machine == null) {
                 LOG.error("the store of partition {} has no state: it is not served", partition);
                 return false;
@@ -176,8 +176,8 @@ public final class Replicas {
     }
 
     /// The number of additional replicas that fit in this node's memory.
-    public int room() {
-        return server.room();
+    public int replicaCapacity() {
+        return server.replicaCapacity();
     }
 
     /// Prepares the stores of replicas that are about to start, in one batch.
@@ -187,21 +187,21 @@ public final class Replicas {
 
     /// Starts a replica as an initial member of its group. Idempotent.
     ///
-    /// @param founders all members of a group that has never had others
+    /// @param initialMembers all members of a group that has never had others
     /// @param leads whether this replica should campaign to be the first leader
     public synchronized void found(
             PartitionId partition,
             Epoch epoch,
             KeyRange range,
-            List<Member> founders,
+            List<Member> initialMembers,
             boolean leads) {
         if (isHere(partition)) {
             return;
         }
         ReplicatedLog log =
                 create(
-                        PartitionState.founded(partition, epoch, range),
-                        machine -> server.create(group(partition), founders, machine));
+                        PartitionState.asFormed(partition, epoch, range),
+                        machine -> server.create(group(partition), initialMembers, machine));
         if (leads) {
             log.campaign();
         }
@@ -216,7 +216,7 @@ public final class Replicas {
         }
         PartitionStore store = seed.write(stores, this::get, clock.wallMillis().getAsLong());
         PartitionStateMachine machine =
-                Objects.requireNonNull(PartitionStateMachine.open(store, copies, faults));
+                Objects.requireNonNull(PartitionStateMachine.open(store, snapshots, faults));
         ReplicatedLog log = server.create(group(partition), members, machine);
         run(machine, log);
         log.campaign();
@@ -255,9 +255,9 @@ public final class Replicas {
         return !isHere(partition) && server.wasRemoved(group(partition));
     }
 
-    /// Runs a ReadIndex at the partition's leader. See [LeaderFence#pass].
+    /// Runs a ReadIndex at the partition's leader. See [LeaderReadIndex#pass].
     public CompletableFuture<LogPosition> readIndex(NodeId leader, PartitionId partition) {
-        return fences.pass(leader, partition);
+        return leaderReadIndex.pass(leader, partition);
     }
 
     private ReplicatedLog create(
@@ -265,7 +265,7 @@ public final class Replicas {
         PartitionId partition = state.partition();
         stores.drop(partition);
         PartitionStateMachine machine =
-                PartitionStateMachine.create(stores.create(partition), state, copies, faults);
+                PartitionStateMachine.create(stores.create(partition), state, snapshots, faults);
         moveSteps.reached(Step.STORED, partition);
         ReplicatedLog log = start.apply(machine);
         run(machine, log);
@@ -284,7 +284,7 @@ public final class Replicas {
                         machine,
                         log,
                         faults,
-                        fences,
+                        leaderReadIndex,
                         (its, partition) ->
                                 new Proposer(
                                         its, partition, proposers, clock, metrics, level, sizes));
@@ -332,7 +332,7 @@ public final class Replicas {
         changeSweeps.forget(partition);
         streamTrims.forget(partition);
         bulkSweeps.forget(partition);
-        expirySweeps.forget(partition);
+        ttlSweeps.forget(partition);
         server.remove(group(partition));
         moveSteps.reached(Step.UNLOGGED, partition);
         stores.drop(partition);
@@ -417,14 +417,14 @@ public final class Replicas {
     public void sweepExpired() {
         sweep(
                 replica -> replica.leadership().ready(),
-                replica -> expirySweeps.sweep(replica, clock.expirySeconds().getAsLong()));
+                replica -> ttlSweeps.sweep(replica, clock.ttlSeconds().getAsLong()));
     }
 
     /// Starts a leader's TTL backfill ahead of the next sweep. Does not block.
     ///
     /// @return whether this call has completed the backfill
-    public CompletableFuture<Boolean> backfillExpiry(Replica leader) {
-        return expirySweeps.backfill(leader, clock.expirySeconds().getAsLong());
+    public CompletableFuture<Boolean> backfillTtl(Replica leader) {
+        return ttlSweeps.backfill(leader, clock.ttlSeconds().getAsLong());
     }
 
     /// Runs each leader's count sweep. Blocks on disk I/O; single-threaded.
@@ -437,7 +437,7 @@ public final class Replicas {
     public void sweepStrays() {
         sweep(replica -> true, StraySweeps::sweep);
         // Use the conservative TTL clock: changes trimmed by a fast clock cannot be restored.
-        long nowMs = TimeUnit.SECONDS.toMillis(clock.expirySeconds().getAsLong());
+        long nowMs = TimeUnit.SECONDS.toMillis(clock.ttlSeconds().getAsLong());
         sweep(
                 replica -> replica.leadership().ready(),
                 replica -> streamTrims.sweep(replica, nowMs));
@@ -447,7 +447,7 @@ public final class Replicas {
 
     /// The number of items that this node has deleted by TTL.
     public long expiredItems() {
-        return expirySweeps.deleted();
+        return ttlSweeps.deleted();
     }
 
     private void sweep(Predicate<Replica> isConcerned, Consumer<Replica> work) {

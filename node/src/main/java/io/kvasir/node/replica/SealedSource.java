@@ -4,7 +4,7 @@ import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.Merging.Sealed;
-import io.kvasir.node.replica.CopySource.ChunkReader;
+import io.kvasir.node.replica.SnapshotSource.ChunkReader;
 import java.io.IOException;
 
 /// A client that has another node seal a partition and send its snapshot, for a merge.

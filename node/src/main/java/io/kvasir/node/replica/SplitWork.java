@@ -36,7 +36,7 @@ final class SplitWork {
     private final ReplicaId self;
     private final NodeStore stores;
     private final ReplicationServer server;
-    private final CopySource copies;
+    private final SnapshotSource snapshots;
     private final FaultHandler faults;
     private final SplitSteps steps;
     private final Runner runner;
@@ -50,14 +50,14 @@ final class SplitWork {
             ReplicaId self,
             NodeStore stores,
             ReplicationServer server,
-            CopySource copies,
+            SnapshotSource snapshots,
             FaultHandler faults,
             SplitSteps steps,
             Runner runner) {
         this.self = self;
         this.stores = stores;
         this.server = server;
-        this.copies = copies;
+        this.snapshots = snapshots;
         this.faults = faults;
         this.steps = steps;
         this.runner = runner;
@@ -150,7 +150,7 @@ final class SplitWork {
     }
 
     private void found(Replica parent, PartitionStore store, List<Member> peers) {
-        PartitionStateMachine machine = PartitionStateMachine.open(store, copies, faults);
+        PartitionStateMachine machine = PartitionStateMachine.open(store, snapshots, faults);
         if (machine == null) {
             throw new IllegalStateException(
                     "the seeded store of a split's child has no partition state");
@@ -168,7 +168,7 @@ final class SplitWork {
                 PartitionStateMachine.create(
                         stores.create(split.child()),
                         PartitionState.initial(split.child(), Epoch.FIRST, split.range()),
-                        copies,
+                        snapshots,
                         faults);
         runner.run(machine, server.create(group(split.child()), List.of(), machine));
         LOG.info("{} was split off without this replica, which will get a snapshot", split.child());

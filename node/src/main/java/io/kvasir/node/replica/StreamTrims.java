@@ -64,10 +64,10 @@ final class StreamTrims {
     /// stays valid. The result lies just above the newest removed change: readers between that and
     /// the kept one have lost nothing, and must not be rejected.
     ///
-    /// @param held the partition's keys
+    /// @param owned the partition's keys
     /// @param from the previous trim point
     static long trimPoint(
-            StoreReader store, KeyRange held, KeyspaceId table, long from, long horizon) {
+            StoreReader store, KeyRange owned, KeyspaceId table, long from, long horizon) {
         long[] kept = {horizon};
         int[] passed = {0};
         store.scan(
@@ -75,7 +75,7 @@ final class StreamTrims {
                 Direction.BACKWARD,
                 Tier.DISK,
                 (key, _) -> {
-                    boolean isOwn = held.contains(ChangeRecord.globalKey(key));
+                    boolean isOwn = owned.contains(ChangeRecord.globalKey(key));
                     if (isOwn) {
                         kept[0] = ChangeRecord.version(key);
                     }

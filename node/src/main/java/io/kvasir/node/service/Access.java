@@ -11,7 +11,7 @@ import io.kvasir.node.replica.Replicas;
 import io.kvasir.proto.internal.v1.PartitionRef;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.v1.Consistency;
-import io.kvasir.replication.FenceResult;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.runtime.trace.Trace;
 import java.time.Duration;
 import java.util.List;
@@ -20,13 +20,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// The admission checks for every request: partition, epoch, key range, leadership and staleness.
-/// Waiting never blocks a thread. A failed check throws `RefusedException` or fails the future with
-/// it.
+/// Waiting never blocks a thread. A failed check throws `RejectedException` or fails the future
+/// with it.
 final class Access {
     private static final long CONFIRM_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final Replicas replicas;
-    private final OwnCluster cluster;
+    private final ClusterIdCheck cluster;
     private final long stalenessMaxNanos;
     private final long readyTimeoutNanos;
     private final LongSupplier nanos;
@@ -37,7 +37,7 @@ final class Access {
     /// @param nanos the monotonic clock
     Access(
             Replicas replicas,
-            OwnCluster cluster,
+            ClusterIdCheck cluster,
             Duration stalenessMax,
             Duration readyTimeout,
             LongSupplier nanos) {
@@ -55,53 +55,56 @@ final class Access {
 
     /// Returns the requested replica if its epoch matches and it overlaps every range. Waits for a
     /// replica that a split is creating, since a rejected caller would only retry later.
-    CompletableFuture<Replica> replica(PartitionRef asked, List<KeyRange> ranges, Caller caller) {
-        cluster.refusal(asked.getCluster())
+    CompletableFuture<Replica> replica(
+            PartitionRef requested, List<KeyRange> ranges, Caller caller) {
+        cluster.unavailableReason(requested.getCluster())
                 .ifPresent(reason -> {
                     // Include no partition hints: they would end up in another cluster's partition
                     // map.
-                    throw new RefusedException(ErrorCode.WRONG_PARTITION, reason);
+                    throw new RejectedException(ErrorCode.WRONG_PARTITION, reason);
                 });
-        PartitionId partition = new PartitionId(asked.getId());
+        PartitionId partition = new PartitionId(requested.getId());
         return replicas.get(partition) == null
                 ? replicas.holds(partition, readyTimeoutNanos(caller))
-                        .thenApply(_ -> held(asked, ranges))
-                : CompletableFuture.completedFuture(held(asked, ranges));
+                        .thenApply(_ -> hosted(requested, ranges))
+                : CompletableFuture.completedFuture(hosted(requested, ranges));
     }
 
-    private Replica held(PartitionRef asked, List<KeyRange> ranges) {
+    private Replica hosted(PartitionRef requested, List<KeyRange> ranges) {
         KeyRange first = ranges.isEmpty() ? KeyRange.ALL : ranges.getFirst();
-        Replica replica = replicas.get(new PartitionId(asked.getId()));
+        Replica replica = replicas.get(new PartitionId(requested.getId()));
         if (replica == null) {
-            throw new RefusedException(
+            throw new RejectedException(
                     Failures.wrongPartition(
-                            replicas, first, "this node does not hold partition " + asked.getId()));
+                            replicas,
+                            first,
+                            "this node does not hold partition " + requested.getId()));
         }
         PartitionState state = replica.state();
-        if (state.epoch().value() != asked.getEpoch() && !Safeguard.EPOCH_CHECK.isOff()) {
-            throw new RefusedException(
+        if (state.epoch().value() != requested.getEpoch() && !Safeguard.EPOCH_CHECK.isOff()) {
+            throw new RejectedException(
                     Failures.wrongPartition(
                             replicas,
                             replica,
                             first,
                             "partition "
-                                    + asked.getId()
+                                    + requested.getId()
                                     + " is at epoch "
                                     + state.epoch().value()
                                     + ", but the request has epoch "
-                                    + asked.getEpoch()));
+                                    + requested.getEpoch()));
         }
         if (state.isSealed()) {
-            throw new RefusedException(Failures.sealed(replicas, replica, first));
+            throw new RejectedException(Failures.sealed(replicas, replica, first));
         }
         for (KeyRange range : ranges) {
             if (!state.range().overlaps(range)) {
-                throw new RefusedException(
+                throw new RejectedException(
                         Failures.wrongPartition(
                                 replicas,
                                 replica,
                                 range,
-                                "partition " + asked.getId() + " does not hold " + range));
+                                "partition " + requested.getId() + " does not hold " + range));
             }
         }
         return replica;
@@ -109,16 +112,16 @@ final class Access {
 
     /// Checks that data read since `replica` belongs to the requested epoch: the partition was
     /// neither split, losing the keys, nor sealed, letting them change elsewhere.
-    void requireUnchanged(Replica replica, PartitionRef asked, List<KeyRange> ranges) {
+    void requireUnchanged(Replica replica, PartitionRef requested, List<KeyRange> ranges) {
         PartitionState state = replica.state();
-        if (state.epoch().value() != asked.getEpoch() || state.isSealed()) {
-            held(asked, ranges);
+        if (state.epoch().value() != requested.getEpoch() || state.isSealed()) {
+            hosted(requested, ranges);
         }
     }
 
     /// The error for a split between a request's admission and its evaluation.
-    RefusedException moved(List<KeyRange> ranges) {
-        return new RefusedException(
+    RejectedException moved(List<KeyRange> ranges) {
+        return new RejectedException(
                 Failures.wrongPartition(
                         replicas,
                         ranges.isEmpty() ? KeyRange.ALL : ranges.getFirst(),
@@ -130,13 +133,14 @@ final class Access {
     }
 
     /// Like `replica`, but requires a healthy leader. Waits for an election in progress.
-    CompletableFuture<Replica> leader(PartitionRef asked, List<KeyRange> ranges, Caller caller) {
-        return replica(asked, ranges, caller)
+    CompletableFuture<Replica> leader(
+            PartitionRef requested, List<KeyRange> ranges, Caller caller) {
+        return replica(requested, ranges, caller)
                 .thenCompose(replica ->
                         leads(replica, caller)
                                 .thenApply(leads -> {
                                     if (!leads) {
-                                        throw new RefusedException(Failures.notLeader(replica));
+                                        throw new RejectedException(Failures.notLeader(replica));
                                     }
                                     return replica;
                                 }));
@@ -158,7 +162,7 @@ final class Access {
     CompletableFuture<Admitted> admit(ReadRequest request, List<KeyRange> ranges, Caller caller) {
         return request.getConsistency() == Consistency.STRONG
                 ? leader(request.getPartition(), ranges, caller)
-                        .thenCompose(Access::fenced)
+                        .thenCompose(Access::afterBarrier)
                         .thenApply(replica -> new Admitted(replica, 0))
                 : replica(request.getPartition(), ranges, caller)
                         .thenCompose(replica ->
@@ -169,13 +173,13 @@ final class Access {
 
     /// Sets no timeout: ReadIndex ends by itself, and a timer per read would cost more than the
     /// rest of the read.
-    static CompletableFuture<Replica> fenced(Replica replica) {
+    static CompletableFuture<Replica> afterBarrier(Replica replica) {
         return Safeguard.READ_FENCE.isOff()
                 ? CompletableFuture.completedFuture(replica)
-                : Trace.timed("raft.read_index", replica.log().readFence())
+                : Trace.timed("raft.read_index", replica.log().readBarrier())
                         .thenApply(result -> {
-                            if (result instanceof FenceResult.Failed) {
-                                throw new RefusedException(Failures.notLeader(replica));
+                            if (result instanceof ReadIndexResult.Failed) {
+                                throw new RejectedException(Failures.notLeader(replica));
                             }
                             return replica;
                         });
@@ -233,7 +237,7 @@ final class Access {
                                 : CompletableFuture.completedFuture(staleness));
     }
 
-    private static RefusedException notCaughtUp(String message) {
-        return new RefusedException(ErrorCode.NOT_CAUGHT_UP, message);
+    private static RejectedException notCaughtUp(String message) {
+        return new RejectedException(ErrorCode.NOT_CAUGHT_UP, message);
     }
 }

@@ -67,7 +67,7 @@ final class BulkRequests {
             throw new InvalidArgumentException("the range " + keys + " is not within one table");
         }
         return access.leader(range.getPartition(), List.of(keys), caller)
-                .thenCompose(Access::fenced)
+                .thenCompose(Access::afterBarrier)
                 .thenApply(replica -> new Target(replica, range.getPartition(), keys));
     }
 
@@ -79,7 +79,7 @@ final class BulkRequests {
             throw access.moved(List.of(target.keys));
         }
         if (state.isDropped(target.table())) {
-            throw new RefusedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
+            throw new RejectedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
         }
         return state;
     }
@@ -101,7 +101,7 @@ final class BulkRequests {
                                 .thenApplyAsync(
                                         applied -> {
                                             if (!applied) {
-                                                throw new RefusedException(
+                                                throw new RejectedException(
                                                         ErrorCode.NOT_CAUGHT_UP,
                                                         "the replica is stalled");
                                             }
@@ -117,13 +117,13 @@ final class BulkRequests {
 
     private CompletableFuture<CutResponse> cut(CutRequest request, Target target) {
         if (!target.replica.proposer().acceptsCommands()) {
-            throw new RefusedException(ErrorCode.REJECTED, "the leader is not ready for a cut");
+            throw new RejectedException(ErrorCode.REJECTED, "the leader is not ready for a cut");
         }
         long leadMs =
                 HybridTime.millis(request.getVersionMin()) - target.replica.proposer().wallMillis();
         if (request.getVersionMin() > state(target).hybridTime()
                 && leadMs > HybridTime.LEAD_MS_MAX) {
-            throw new RefusedException(
+            throw new RejectedException(
                     ErrorCode.PRECONDITION_FAILED,
                     "the cut is %d ms ahead of the cluster time; the limit is %d ms: check the clocks"
                             .formatted(leadMs, HybridTime.LEAD_MS_MAX));
@@ -136,7 +136,7 @@ final class BulkRequests {
                     state(target);
                     CutResponse cut = command.cut;
                     if (!done || cut == null) {
-                        throw new RefusedException(
+                        throw new RejectedException(
                                 ErrorCode.REJECTED,
                                 done
                                         ? "the partition does not have the table's change log rule yet"
@@ -224,7 +224,7 @@ final class BulkRequests {
     private PartitionState covering(Target target, long after) {
         PartitionState state = state(target);
         if (!LogPages.covers(state, target.table(), after)) {
-            throw new RefusedException(
+            throw new RejectedException(
                     ErrorCode.TRIMMED,
                     "the change log was trimmed or disabled after version " + after);
         }

@@ -54,7 +54,7 @@ final class CapacityGate {
         this.meters = meters;
     }
 
-    /// @throws RefusedException if the request is throttled as a whole
+    /// @throws RejectedException if the request is throttled as a whole
     CompletableFuture<ReadResponse> read(
             ReadRequest request, Function<ReadRequest, CompletableFuture<ReadResponse>> run) {
         ReadMode mode =
@@ -114,7 +114,7 @@ final class CapacityGate {
             return tickets;
         }
         if (open.isEmpty()) {
-            throw new RefusedException(end(tickets, 0).orElseThrow());
+            throw new RejectedException(end(tickets, 0).orElseThrow());
         }
         // This caller would mistake a throttled key for a missing item, and rejecting the request
         // would throttle its other tables.
@@ -238,7 +238,7 @@ final class CapacityGate {
     /// Only the steps that evaluate actions are charged. The steps that end a transaction are never
     /// throttled.
     ///
-    /// @throws RefusedException if any action is throttled
+    /// @throws RejectedException if any action is throttled
     CompletableFuture<TransactResponse> transact(
             TransactRequest request, Supplier<CompletableFuture<TransactResponse>> run) {
         List<TransactAction> actions = Steps.actionsOf(request);
@@ -250,7 +250,7 @@ final class CapacityGate {
                             .forItem(action.getOperation().getKey());
             if (ticket.isThrottled()) {
                 tickets.forEach(earlier -> earlier.refund(false));
-                throw new RefusedException(error(ticket));
+                throw new RejectedException(error(ticket));
             }
             tickets.add(ticket);
         }
@@ -301,8 +301,8 @@ final class CapacityGate {
     private static void refund(List<Ticket> tickets, @Nullable Throwable failure) {
         if (failure != null) {
             boolean overloaded =
-                    Errors.cause(failure) instanceof RefusedException refused
-                            && is(refused.error(), ErrorCode.THROTTLED);
+                    Errors.cause(failure) instanceof RejectedException rejection
+                            && is(rejection.error(), ErrorCode.THROTTLED);
             tickets.forEach(ticket -> ticket.refund(overloaded));
         }
     }

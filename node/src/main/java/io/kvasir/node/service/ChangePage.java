@@ -28,7 +28,7 @@ final class ChangePage {
 
     private final ReadChangesRequest request;
     private final Shard shard;
-    private final KeyRange held;
+    private final KeyRange owned;
     private final long trimmed;
     private final boolean isBrief;
     private final int limit;
@@ -40,20 +40,20 @@ final class ChangePage {
     private long last;
     private boolean isCutShort;
 
-    /// @param held the part of the shard's key range that the partition holds
+    /// @param owned the part of the shard's key range that the partition holds
     /// @param trimmed the trim point; earlier versions are not scanned
-    ChangePage(ReadChangesRequest request, Shard shard, KeyRange held, long trimmed, Tier tier) {
+    ChangePage(ReadChangesRequest request, Shard shard, KeyRange owned, long trimmed, Tier tier) {
         this.request = request;
         this.shard = shard;
-        this.held = held;
+        this.owned = owned;
         this.trimmed = trimmed;
         this.isBrief = tier == Tier.CACHE;
         this.limit = atMost(CHANGES_MAX, request.getLimit());
         this.bytesMax = atMost(BYTES_MAX, request.getBytesMax());
     }
 
-    private static int atMost(int max, int asked) {
-        return asked <= 0 ? max : Math.min(max, asked);
+    private static int atMost(int max, int requested) {
+        return requested <= 0 ? max : Math.min(max, requested);
     }
 
     /// @param complete the version up to which all changes are in the store
@@ -104,7 +104,7 @@ final class ChangePage {
         last = version;
         passed++;
         passedBytes += value.length();
-        if (!held.contains(ChangeRecord.globalKey(key))) {
+        if (!owned.contains(ChangeRecord.globalKey(key))) {
             return true;
         }
         ChangeRecord record = ChangeRecord.decode(key, value);

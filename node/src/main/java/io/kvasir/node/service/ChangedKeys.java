@@ -35,7 +35,7 @@ final class ChangedKeys {
         List<KeyRange> ranges =
                 List.of(GlobalKey.keyspaceRange(new KeyspaceId(request.getKeyspace())));
         return access.leader(request.getPartition(), ranges, caller)
-                .thenCompose(Access::fenced)
+                .thenCompose(Access::afterBarrier)
                 .thenApplyAsync(replica -> list(request, ranges, replica), caller.thread());
     }
 
@@ -47,7 +47,7 @@ final class ChangedKeys {
         PartitionState state = replica.state();
         access.requireUnchanged(replica, request.getPartition(), ranges);
         if (state.isDropped(keyspace)) {
-            throw new RefusedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
+            throw new RejectedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
         }
         ChangedKeysPosition now =
                 ChangedKeysPosition.newBuilder()
@@ -72,7 +72,7 @@ final class ChangedKeys {
                                         response::addHashes);
         return response.setPosition(now)
                 .setComplete(complete)
-                .setExpirySeconds(replica.expirySeconds())
+                .setExpirySeconds(replica.ttlSeconds())
                 .build();
     }
 }

@@ -15,30 +15,30 @@ import org.jspecify.annotations.Nullable;
 final class CollectionSizes {
     private CollectionSizes() {}
 
-    static WriteResponse told(Replica replica, WriteRequest request, WriteResponse response) {
-        WriteResponse.@Nullable Builder told = null;
+    static WriteResponse withSizes(Replica replica, WriteRequest request, WriteResponse response) {
+        WriteResponse.@Nullable Builder builder = null;
         for (int i = 0; i < response.getResultsCount(); i++) {
             WriteOperation operation = request.getOperations(i);
             if (operation.getWithCollectionBytes() && !response.getResults(i).hasError()) {
-                told = told == null ? response.toBuilder() : told;
-                told.getResultsBuilder(i).setCollectionBytes(bytes(replica, operation));
+                builder = builder == null ? response.toBuilder() : builder;
+                builder.getResultsBuilder(i).setCollectionBytes(bytes(replica, operation));
             }
         }
-        return told == null ? response : told.build();
+        return builder == null ? response : builder.build();
     }
 
-    static TransactResponse told(
+    static TransactResponse withSizes(
             Replica replica, TransactRequest request, TransactResponse response) {
         List<TransactAction> actions = Steps.actionsOf(request);
-        TransactResponse.@Nullable Builder told = null;
+        TransactResponse.@Nullable Builder builder = null;
         for (int i = 0; response.getAccepted() && i < response.getActionsCount(); i++) {
             WriteOperation operation = actions.get(i).getOperation();
             if (operation.getWithCollectionBytes()) {
-                told = told == null ? response.toBuilder() : told;
-                told.getActionsBuilder(i).setCollectionBytes(bytes(replica, operation));
+                builder = builder == null ? response.toBuilder() : builder;
+                builder.getActionsBuilder(i).setCollectionBytes(bytes(replica, operation));
             }
         }
-        return told == null ? response : told.build();
+        return builder == null ? response : builder.build();
     }
 
     private static long bytes(Replica replica, WriteOperation operation) {

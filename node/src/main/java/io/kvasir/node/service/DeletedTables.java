@@ -17,8 +17,8 @@ final class DeletedTables {
     ///
     /// @param state the partition state after the read
     /// @param ranges one range per requested key, or the single requested range
-    /// @throws RefusedException for a range read of a deleted table
-    static void tell(
+    /// @throws RejectedException for a range read of a deleted table
+    static void report(
             PartitionState state,
             ReadRequest request,
             List<KeyRange> ranges,
@@ -31,15 +31,15 @@ final class DeletedTables {
                 continue;
             }
             if (!request.hasKeys()) {
-                throw new RefusedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
+                throw new RejectedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
             }
             response.setItems(
                     i, io.kvasir.proto.internal.v1.StoredItem.newBuilder().setTableDeleted(true));
         }
     }
 
-    private static boolean isDeleted(PartitionState state, KeyRange asked) {
-        return asked.start().length() >= GlobalKey.KEYSPACE_BYTES
-                && state.isDropped(GlobalKey.keyspaceOf(asked.start()));
+    private static boolean isDeleted(PartitionState state, KeyRange requested) {
+        return requested.start().length() >= GlobalKey.KEYSPACE_BYTES
+                && state.isDropped(GlobalKey.keyspaceOf(requested.start()));
     }
 }

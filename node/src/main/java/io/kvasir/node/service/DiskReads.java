@@ -70,7 +70,7 @@ public final class DiskReads implements AutoCloseable {
         end = bounded::shutdown;
     }
 
-    /// The future fails with a `RefusedException` if the queue is full and this keyspace has the
+    /// The future fails with a `RejectedException` if the queue is full and this keyspace has the
     /// most reads in it, or if the deadline passes before the read starts.
     ///
     /// @param items the number of items that the read may fetch, or `PAGE`
@@ -100,7 +100,7 @@ public final class DiskReads implements AutoCloseable {
             Objects.requireNonNull(waiting.poll())
                     .result()
                     .completeExceptionally(
-                            new RefusedException(ErrorCode.UNAVAILABLE, "the node is stopping"));
+                            new RejectedException(ErrorCode.UNAVAILABLE, "the node is stopping"));
         }
     }
 
@@ -109,7 +109,7 @@ public final class DiskReads implements AutoCloseable {
         if (next.caller().timeLeftNanos() <= 0) {
             next.result()
                     .completeExceptionally(
-                            new RefusedException(
+                            new RejectedException(
                                     ErrorCode.DEADLINE_EXCEEDED,
                                     "the deadline passed while the read was queued for the disk"));
             return;
@@ -118,8 +118,8 @@ public final class DiskReads implements AutoCloseable {
         next.run();
     }
 
-    private static RefusedException full(int keyspace) {
-        return new RefusedException(
+    private static RejectedException full(int keyspace) {
+        return new RejectedException(
                 Throttling.of(
                         Throttling.Cause.DISK_QUEUE,
                         Throttling.Kind.READ,
@@ -135,12 +135,12 @@ public final class DiskReads implements AutoCloseable {
             return read.get();
         } catch (CorruptionException e) {
             replica.quarantine(e);
-            throw new RefusedException(ErrorCode.NOT_CAUGHT_UP, "the replica is damaged");
+            throw new RejectedException(ErrorCode.NOT_CAUGHT_UP, "the replica is damaged");
         } catch (StoreClosedException e) {
-            throw new RefusedException(ErrorCode.NOT_CAUGHT_UP, String.valueOf(e.getMessage()));
+            throw new RejectedException(ErrorCode.NOT_CAUGHT_UP, String.valueOf(e.getMessage()));
         } catch (StoreException e) {
             replica.fail(e);
-            throw new RefusedException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
+            throw new RejectedException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
         }
     }
 

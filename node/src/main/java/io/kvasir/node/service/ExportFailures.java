@@ -17,27 +17,27 @@ final class ExportFailures {
 
     /// Notifies the receiver, which would otherwise wait for hours, and quarantines or fails the
     /// replica if it caused the error.
-    static void tell(Replica replica, StreamObserver<?> receiver, RuntimeException failure) {
+    static void report(Replica replica, StreamObserver<?> receiver, RuntimeException failure) {
         switch (failure) {
-            case CorruptionException damage -> {
-                replica.quarantine(damage);
-                tell(receiver, Status.DATA_LOSS, "the replica is damaged");
+            case CorruptionException corruption -> {
+                replica.quarantine(corruption);
+                report(receiver, Status.DATA_LOSS, "the replica is damaged");
             }
             case StoreClosedException _ ->
-                    tell(receiver, Status.NOT_FOUND, "the replica was removed");
+                    report(receiver, Status.NOT_FOUND, "the replica was removed");
             case StoreException broken -> {
-                tell(receiver, Status.UNAVAILABLE, "the replica cannot be read");
+                report(receiver, Status.UNAVAILABLE, "the replica cannot be read");
                 replica.fail(broken);
             }
             default -> {
                 LOG.warn(
                         "the snapshot export of partition {} failed", replica.partition(), failure);
-                tell(receiver, Status.INTERNAL, "the snapshot export failed");
+                report(receiver, Status.INTERNAL, "the snapshot export failed");
             }
         }
     }
 
-    private static void tell(StreamObserver<?> receiver, Status status, String reason) {
+    private static void report(StreamObserver<?> receiver, Status status, String reason) {
         receiver.onError(status.withDescription(reason).asRuntimeException());
     }
 }

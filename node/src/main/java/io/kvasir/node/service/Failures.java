@@ -66,13 +66,13 @@ final class Failures {
         return error.build();
     }
 
-    /// @param asked the requested key range
-    static StorageError wrongPartition(Replicas replicas, KeyRange asked, String message) {
+    /// @param requested the requested key range
+    static StorageError wrongPartition(Replicas replicas, KeyRange requested, String message) {
         StorageError.Builder error =
                 StorageError.newBuilder()
                         .setCode(ErrorCode.WRONG_PARTITION.number())
                         .setMessage(message);
-        held(replicas, asked).stream()
+        owners(replicas, requested).stream()
                 .limit(PARTITIONS_MAX)
                 .forEach(partition -> error.addPartitions(ClusterCodec.toWire(partition)));
         return error.build();
@@ -81,46 +81,46 @@ final class Failures {
     /// Like the overload above, but always includes the addressed replica's partition, so that a
     /// caller with a newer map can see that this node lags.
     static StorageError wrongPartition(
-            Replicas replicas, Replica replica, KeyRange asked, String message) {
-        StorageError error = wrongPartition(replicas, asked, message);
+            Replicas replicas, Replica replica, KeyRange requested, String message) {
+        StorageError error = wrongPartition(replicas, requested, message);
         Partition own = descriptor(replica);
-        boolean told =
+        boolean reported =
                 error.getPartitionsList().stream()
                         .map(ClusterCodec::fromWire)
                         .anyMatch(each -> each.range().overlaps(own.range()));
-        return told ? error : error.toBuilder().addPartitions(ClusterCodec.toWire(own)).build();
+        return reported ? error : error.toBuilder().addPartitions(ClusterCodec.toWire(own)).build();
     }
 
     /// The error for a partition that is being merged or has been. In the latter case it names the
     /// new owner of the keys.
-    static StorageError sealed(Replicas replicas, Replica replica, KeyRange asked) {
+    static StorageError sealed(Replicas replicas, Replica replica, KeyRange requested) {
         String message =
                 "partition " + replica.partition() + " is being merged; the request had no effect";
-        return held(replicas, asked).isEmpty()
+        return owners(replicas, requested).isEmpty()
                 ? StorageError.newBuilder()
                         .setCode(ErrorCode.REJECTED.number())
                         .setMessage(message)
                         .setRetryAfterMs(SEALED_PAUSE_MS)
                         .build()
-                : wrongPartition(replicas, asked, message);
+                : wrongPartition(replicas, requested, message);
     }
 
     /// The partitions held here, plus split children that have yet to be created.
-    private static List<Partition> held(Replicas replicas, KeyRange asked) {
-        List<Partition> held = new ArrayList<>();
+    private static List<Partition> owners(Replicas replicas, KeyRange requested) {
+        List<Partition> owners = new ArrayList<>();
         for (Replica replica : replicas.all()) {
             // A sealed partition serves no requests and may have been merged long ago.
-            if (replica.state().range().overlaps(asked) && !replica.state().isSealed()) {
-                held.add(descriptor(replica));
+            if (replica.state().range().overlaps(requested) && !replica.state().isSealed()) {
+                owners.add(descriptor(replica));
             }
             for (SplitManifest split : replica.state().pendingSplits()) {
-                if (split.range().overlaps(asked) && replicas.get(split.child()) == null) {
-                    held.add(split.toPartition(leader(replica)));
+                if (split.range().overlaps(requested) && replicas.get(split.child()) == null) {
+                    owners.add(split.toPartition(leader(replica)));
                 }
             }
         }
-        held.sort(Comparator.comparing(partition -> partition.range().start()));
-        return withoutOverlaps(held);
+        owners.sort(Comparator.comparing(partition -> partition.range().start()));
+        return withoutOverlaps(owners);
     }
 
     /// During a split, two descriptors can cover the same keys. The first one wins.

@@ -38,7 +38,7 @@ final class FeedRequests {
     private FeedResponse fed(
             Replica replica, FeedStep step, List<KeyRange> ranges, StepReply reply) {
         return switch (reply.outcome()) {
-            case FeedStep.Answer(boolean taken) -> {
+            case FeedStep.Applied(boolean taken) -> {
                 if (taken) {
                     Metering.fed(replica, step);
                     capacity.delivered(step);
@@ -49,7 +49,7 @@ final class FeedRequests {
                 if (failed.code() == ErrorCode.WRONG_PARTITION) {
                     throw access.moved(ranges);
                 }
-                throw new RefusedException(
+                throw new RejectedException(
                         failed.code() == ErrorCode.NOT_LEADER
                                 ? Failures.notLeader(replica)
                                 : Failures.of(failed));

@@ -15,22 +15,22 @@ final class LocalIndexes {
 
     /// Returns the requested index.
     ///
-    /// @param held a key range of the index's table
-    /// @throws RefusedException if the replica does not know the index
-    static Index asked(PartitionState state, RangeRead read, KeyRange held) {
-        if (held.start().length() < GlobalKey.KEYSPACE_BYTES) {
+    /// @param owned a key range of the index's table
+    /// @throws RejectedException if the replica does not know the index
+    static Index requested(PartitionState state, RangeRead read, KeyRange owned) {
+        if (owned.start().length() < GlobalKey.KEYSPACE_BYTES) {
             throw new InvalidArgumentException("a read by a local index must be of one table");
         }
-        KeyspaceId table = GlobalKey.keyspaceOf(held.start());
+        KeyspaceId table = GlobalKey.keyspaceOf(owned.start());
         int number = read.getLocalIndex().getNumber();
         return state.tables().localIndexes(table).stream()
                 .filter(index -> index.number() == number)
                 .findFirst()
                 .orElseThrow(() ->
                         state.isDropped(table)
-                                ? new RefusedException(
+                                ? new RejectedException(
                                         ErrorCode.TABLE_NOT_FOUND, "the table was deleted")
-                                : new RefusedException(
+                                : new RejectedException(
                                         ErrorCode.NOT_CAUGHT_UP,
                                         "the replica does not know index "
                                                 + Integer.toUnsignedString(number)

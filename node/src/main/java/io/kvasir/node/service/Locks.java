@@ -81,7 +81,7 @@ final class Locks {
     /// The leader's locks on items in these ranges.
     ///
     /// @return empty if the tier is insufficient
-    /// @throws RefusedException if there are too many locks to return
+    /// @throws RejectedException if there are too many locks to return
     static Optional<List<Lock>> within(Replica leader, List<KeyRange> ranges, Tier tier) {
         return leader.state().locks() > 0
                 ? within(leader.store(), ranges, tier, leader.proposer().clock().nowMs())
@@ -92,7 +92,7 @@ final class Locks {
     ///
     /// @param nowMs the time on the leader's clock, which timestamped the locks
     /// @return empty if the tier is insufficient
-    /// @throws RefusedException if there are too many locks to return
+    /// @throws RejectedException if there are too many locks to return
     static Optional<List<Lock>> within(
             StoreReader store, List<KeyRange> ranges, Tier tier, long nowMs) {
         List<Lock> locks = new ArrayList<>();
@@ -110,7 +110,7 @@ final class Locks {
                 return Optional.empty();
             }
             if (locks.size() > LOCKS_OF_READ_MAX) {
-                throw new RefusedException(
+                throw new RejectedException(
                         ErrorCode.REJECTED,
                         "transactions hold more than "
                                 + LOCKS_OF_READ_MAX

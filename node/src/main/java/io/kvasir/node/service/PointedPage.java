@@ -27,7 +27,7 @@ final class PointedPage {
     static final int PASSED_OVER_MAX = 10_000;
 
     private final Page page;
-    private final KeyRange held;
+    private final KeyRange owned;
     private final Index index;
     private final Tier tier;
     private final Direction direction;
@@ -35,16 +35,16 @@ final class PointedPage {
     private int passedOver;
     private boolean tierSuffices = true;
 
-    /// @param held the part of the requested range that the partition holds
-    PointedPage(Page page, RangeRead read, KeyRange held, Index index, Tier tier) {
+    /// @param owned the part of the requested range that the partition holds
+    PointedPage(Page page, RangeRead read, KeyRange owned, Index index, Tier tier) {
         this.page = page;
-        this.held = held;
+        this.owned = owned;
         this.index = index;
         this.tier = tier;
         direction = read.getBackward() ? Direction.BACKWARD : Direction.FORWARD;
         pointers =
                 ClusterCodec.range(read.getLocalIndex().getStart(), read.getLocalIndex().getEnd())
-                        .intersection(ItemCollections.around(held));
+                        .intersection(ItemCollections.around(owned));
     }
 
     /// @return empty if the tier is insufficient
@@ -66,7 +66,7 @@ final class PointedPage {
 
     private boolean visit(StoreReader moment, Bytes pointer) {
         Bytes itemKey = LocalIndexKeys.itemKey(pointer);
-        if (LocalIndexKeys.number(pointer) == index.number() && held.contains(itemKey)) {
+        if (LocalIndexKeys.number(pointer) == index.number() && owned.contains(itemKey)) {
             Bytes key = Space.ITEM.key(itemKey);
             Lookup found = moment.get(key, tier);
             if (found instanceof Lookup.NotCached) {

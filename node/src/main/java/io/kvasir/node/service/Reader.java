@@ -7,11 +7,11 @@ import io.kvasir.model.expression.Projection;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.table.Index;
-import io.kvasir.node.partition.ExpiryRule;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.LastDeletes;
+import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.format.StoredItem;
-import io.kvasir.node.partition.ttl.Expiry;
+import io.kvasir.node.partition.ttl.TtlEntries;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader;
@@ -49,14 +49,15 @@ public final class Reader {
         static Hidden of(KnownTables tables, long nowSeconds) {
             return tables.rules().isEmpty()
                     ? NONE
-                    : (key, item) -> Expiry.isHidden(tables, Space.inner(key), item, nowSeconds);
+                    : (key, item) ->
+                            TtlEntries.isHidden(tables, Space.inner(key), item, nowSeconds);
         }
 
         /// The predicate for entries of a global index.
         ///
         /// @param attribute the TTL attribute of the entry's item
         static Hidden by(String attribute, long nowSeconds) {
-            ExpiryRule rule = ExpiryRule.by(attribute);
+            TtlRule rule = TtlRule.by(attribute);
             return (key, item) -> rule.isExpired(item.attributes(), nowSeconds);
         }
     }
@@ -73,8 +74,8 @@ public final class Reader {
         Projection projection =
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null;
         ReadResponse.Builder response = ReadResponse.newBuilder();
-        for (ByteString asked : read.getKeysList()) {
-            Bytes key = Space.ITEM.key(ItemCodec.fromWire(asked));
+        for (ByteString requested : read.getKeysList()) {
+            Bytes key = Space.ITEM.key(ItemCodec.fromWire(requested));
             switch (store.get(key, tier)) {
                 case Lookup.NotCached _ -> {
                     return Optional.empty();
@@ -101,7 +102,7 @@ public final class Reader {
     ///
     /// @param before the state before the read
     /// @param after an upper bound of the state at the end of the read
-    public static void tellLastDeletes(
+    public static void reportLastDeletes(
             KeysRead read, ReadResponse.Builder response, LastDeletes before, LastDeletes after) {
         for (int i = 0; i < read.getKeysCount(); i++) {
             if (!response.getItems(i).getFound()) {
@@ -140,17 +141,17 @@ public final class Reader {
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null);
     }
 
-    /// Reads one page of the requested part of `held`, in local index order.
+    /// Reads one page of the requested part of `owned`, in local index order.
     ///
     /// @return empty if the tier is insufficient
     Optional<ReadResponse.Builder> range(
             PartitionStore store,
             RangeRead read,
-            KeyRange held,
+            KeyRange owned,
             Index index,
             Tier tier,
             Hidden hidden) {
-        return new PointedPage(page(read, tier, hidden), read, held, index, tier).read(store);
+        return new PointedPage(page(read, tier, hidden), read, owned, index, tier).read(store);
     }
 
     static Item parse(StoredItem item) {

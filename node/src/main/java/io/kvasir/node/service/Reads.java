@@ -90,11 +90,11 @@ final class Reads {
                         tier -> read(request, ranges, replica, tier))
                 .thenApply(response -> {
                     access.requireUnchanged(replica, request.getPartition(), ranges);
-                    DeletedTables.tell(replica.state(), request, ranges, response);
+                    DeletedTables.report(replica.state(), request, ranges, response);
                     Metering.read(replica, request, ranges, response);
                     LastDeletes after = replica.visibleDeletes();
                     if (request.getConsistency() == Consistency.STRONG) {
-                        Reader.tellLastDeletes(request.getKeys(), response, before, after);
+                        Reader.reportLastDeletes(request.getKeys(), response, before, after);
                     }
                     return response.setLastDeleteBefore(before.latest())
                             .setLastDeleteAfter(after.latest())
@@ -115,11 +115,11 @@ final class Reads {
                 () -> {
                     // Locks first: an item read after its lock was released reflects that
                     // transaction.
-                    Optional<List<Lock>> held =
+                    Optional<List<Lock>> foundLocks =
                             request.getConsistency() == Consistency.STRONG
                                     ? Locks.within(replica, ranges, tier)
                                     : Optional.of(List.of());
-                    return held.flatMap(locks ->
+                    return foundLocks.flatMap(locks ->
                             items(request, ranges, replica, tier)
                                     .map(response ->
                                             response.addAllLocks(
@@ -132,8 +132,8 @@ final class Reads {
             return Reader.Hidden.NONE;
         }
         return request.getExpiryAttribute().isEmpty()
-                ? Reader.Hidden.of(replica.state().tables(), replica.expirySeconds())
-                : Reader.Hidden.by(request.getExpiryAttribute(), replica.expirySeconds());
+                ? Reader.Hidden.of(replica.state().tables(), replica.ttlSeconds())
+                : Reader.Hidden.by(request.getExpiryAttribute(), replica.ttlSeconds());
     }
 
     private Optional<ReadResponse.Builder> items(
@@ -143,16 +143,16 @@ final class Reads {
             case KEYS -> reader.keys(replica.store(), request.getKeys(), tier, hidden);
             case RANGE -> {
                 RangeRead read = request.getRange();
-                KeyRange held = held(request, ranges.getFirst(), replica);
+                KeyRange owned = ownedRange(request, ranges.getFirst(), replica);
                 yield read.hasLocalIndex()
                         ? reader.range(
                                 replica.store(),
                                 read,
-                                held,
-                                LocalIndexes.asked(replica.state(), read, held),
+                                owned,
+                                LocalIndexes.requested(replica.state(), read, owned),
                                 tier,
                                 hidden)
-                        : reader.range(replica.store(), read, held, tier, hidden);
+                        : reader.range(replica.store(), read, owned, tier, hidden);
             }
             case READ_NOT_SET ->
                     throw new InvalidArgumentException(
@@ -160,14 +160,14 @@ final class Reads {
         };
     }
 
-    private KeyRange held(ReadRequest request, KeyRange requested, Replica replica) {
-        KeyRange held = replica.state().range().intersection(requested);
-        if (held == null) {
+    private KeyRange ownedRange(ReadRequest request, KeyRange requested, Replica replica) {
+        KeyRange owned = replica.state().range().intersection(requested);
+        if (owned == null) {
             access.requireUnchanged(replica, request.getPartition(), List.of(requested));
             throw new IllegalStateException(
                     "the partition no longer holds the validated key range");
         }
-        return held;
+        return owned;
     }
 
     private static List<KeyRange> ranges(ReadRequest request) {

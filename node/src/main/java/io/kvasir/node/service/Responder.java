@@ -42,11 +42,11 @@ final class Responder {
     /// Charges the response of `work` to the memory budget until it is sent.
     <T extends MessageLite> Function<Caller, CompletableFuture<T>> budgeted(
             StreamObserver<T> observer, Function<Caller, CompletableFuture<T>> work) {
-        ResponseMemory.Room room = unsent.room(observer);
+        ResponseMemory.Reservation reservation = unsent.reservation(observer);
         return caller ->
                 work.apply(caller)
                         .thenApply(response -> {
-                            room.take(response.getSerializedSize());
+                            reservation.take(response.getSerializedSize());
                             return response;
                         });
     }
@@ -93,7 +93,7 @@ final class Responder {
     /// @throws CompletionException if the failure is an internal error of this node
     private static StorageError rejection(Throwable failure) {
         return switch (Errors.cause(failure)) {
-            case RefusedException e -> e.error();
+            case RejectedException e -> e.error();
             case InvalidArgumentException e ->
                     Failures.of(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
             case Throwable fault -> throw new CompletionException(fault);

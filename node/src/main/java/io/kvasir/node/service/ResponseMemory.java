@@ -20,34 +20,34 @@ final class ResponseMemory {
 
     /// Creates a call's reservation. Must run as the call arrives, because gRPC accepts close
     /// handlers only then.
-    Room room(StreamObserver<?> caller) {
-        Room room = new Room(caller);
+    Reservation reservation(StreamObserver<?> caller) {
+        Reservation reservation = new Reservation(caller);
         if (caller instanceof ServerCallStreamObserver<?> call) {
-            call.setOnCloseHandler(room::giveBack);
-            call.setOnCancelHandler(room::giveBack);
+            call.setOnCloseHandler(reservation::giveBack);
+            call.setOnCancelHandler(reservation::giveBack);
         }
-        return room;
+        return reservation;
     }
 
     /// The memory reserved for one response until it is sent or the call is cancelled.
-    final class Room {
+    final class Reservation {
         private final StreamObserver<?> caller;
         private final AtomicLong taken = new AtomicLong();
 
-        private Room(StreamObserver<?> caller) {
+        private Reservation(StreamObserver<?> caller) {
             this.caller = caller;
         }
 
         /// Must be called once, before the response is sent.
         ///
-        /// @throws RefusedException if the budget is exhausted
+        /// @throws RejectedException if the budget is exhausted
         void take(long bytes) {
             if (!MemoryLimit.isLarge(bytes)
                     || !(caller instanceof ServerCallStreamObserver<?> call)) {
                 return;
             }
             if (!memory.take(bytes)) {
-                throw new RefusedException(
+                throw new RejectedException(
                         Throttling.of(
                                 Throttling.Cause.NODE_MEMORY,
                                 Throttling.Kind.READ,

@@ -38,15 +38,16 @@ final class SealedExport implements AutoCloseable {
     }
 
     /// @param send sends a chunk; returns false if the receiver is gone
-    void answer(
+    void respond(
             PullSealedRequest wire,
             StreamObserver<ReplicaChunk> observer,
             BiPredicate<ServerCallStreamObserver<ReplicaChunk>, ReplicaChunk> send) {
         Request request = request(wire);
         Replica replica = replicas.get(request.partition());
-        Status refusal = refusal(replica, request);
-        if (replica == null || refusal != null) {
-            observer.onError((refusal == null ? Status.NOT_FOUND : refusal).asRuntimeException());
+        Status rejection = rejection(replica, request);
+        if (replica == null || rejection != null) {
+            observer.onError(
+                    (rejection == null ? Status.NOT_FOUND : rejection).asRuntimeException());
             return;
         }
         if (!busy.compareAndSet(false, true)) {
@@ -90,7 +91,7 @@ final class SealedExport implements AutoCloseable {
                 wire.getAhead());
     }
 
-    private static @Nullable Status refusal(@Nullable Replica replica, Request request) {
+    private static @Nullable Status rejection(@Nullable Replica replica, Request request) {
         if (replica == null || replica.quarantine().isPresent()) {
             return Status.NOT_FOUND.withDescription(
                     "no healthy replica of " + request.partition() + " is here");
@@ -137,7 +138,7 @@ final class SealedExport implements AutoCloseable {
             ReplicaExport.run(replica.store(), 0, chunk -> send.test(observer, chunk));
             return true;
         } catch (RuntimeException e) {
-            ExportFailures.tell(replica, observer, e);
+            ExportFailures.report(replica, observer, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             observer.onError(

@@ -10,8 +10,8 @@ import io.kvasir.model.table.IndexUnits;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.command.LoadCommand;
-import io.kvasir.node.partition.command.TransactionAnswer;
-import io.kvasir.node.partition.command.TransactionAnswer.ActionResult;
+import io.kvasir.node.partition.command.TransactionResult;
+import io.kvasir.node.partition.command.TransactionResult.ActionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.transaction.LockedKey;
@@ -88,7 +88,7 @@ public final class Steps {
     }
 
     private List<TransactionStep.Action> actions(List<TransactAction> wire) {
-        refuseTooMany(wire.size());
+        rejectTooMany(wire.size());
         return wire.stream()
                 .map(action ->
                         new TransactionStep.Action(
@@ -97,18 +97,18 @@ public final class Steps {
     }
 
     private static List<Bytes> keys(List<ByteString> wire) {
-        refuseTooMany(wire.size());
+        rejectTooMany(wire.size());
         return wire.stream().map(ItemCodec::fromWire).toList();
     }
 
     private static List<LockedKey> locks(List<io.kvasir.proto.internal.v1.LockedKey> wire) {
-        refuseTooMany(wire.size());
+        rejectTooMany(wire.size());
         return wire.stream()
                 .map(lock -> new LockedKey(ItemCodec.fromWire(lock.getKey()), lock.getVersion()))
                 .toList();
     }
 
-    private static void refuseTooMany(int count) {
+    private static void rejectTooMany(int count) {
         if (count > Limits.TRANSACTION_ACTIONS_MAX) {
             throw new InvalidArgumentException(
                     "the transaction has "
@@ -147,19 +147,19 @@ public final class Steps {
                         .setLevel(level.value());
         CommandOutcome outcome = reply.outcome();
         switch (outcome) {
-            case TransactionAnswer.Accepted(List<ActionResult> actions) -> {
+            case TransactionResult.Accepted(List<ActionResult> actions) -> {
                 response.setAccepted(true);
                 actions.forEach(action -> response.addActions(wire(action)));
             }
-            case TransactionAnswer.Committed(List<ActionResult> actions, var record) -> {
+            case TransactionResult.Committed(List<ActionResult> actions, var record) -> {
                 response.setAccepted(true).setRecord(wire(record, 0));
                 actions.forEach(action -> response.addActions(wire(action)));
             }
-            case TransactionAnswer.Refused(List<ActionResult> actions) ->
+            case TransactionResult.Rejected(List<ActionResult> actions) ->
                     actions.forEach(action -> response.addActions(wire(action)));
-            case TransactionAnswer.Recorded(TransactionRecord record, long ageMs) ->
+            case TransactionResult.Recorded(TransactionRecord record, long ageMs) ->
                     response.setRecord(wire(record, ageMs));
-            case TransactionAnswer.Unrecorded _, TransactionAnswer.Done _ ->
+            case TransactionResult.Unrecorded _, TransactionResult.Done _ ->
                     response.setAccepted(true);
             case WriteOutcome.Failed failed ->
                     response.setError(
@@ -168,7 +168,7 @@ public final class Steps {
                                     : Failures.of(failed));
             case WriteOutcome.Done _,
                     WriteOutcome.Conflicted _,
-                    FeedStep.Answer _,
+                    FeedStep.Applied _,
                     LoadCommand.Loaded _ ->
                     throw new IllegalStateException(
                             "unexpected outcome of a transaction step: " + outcome);
@@ -179,7 +179,7 @@ public final class Steps {
     private static TransactActionResult wire(ActionResult result) {
         TransactActionResult.Builder wire = TransactActionResult.newBuilder();
         switch (result) {
-            case ActionResult.Fine(
+            case ActionResult.Succeeded(
                             int oldSize,
                             int newSize,
                             long lockVersion,

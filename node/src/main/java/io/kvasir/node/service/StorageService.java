@@ -3,7 +3,7 @@ package io.kvasir.node.service;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.node.capacity.CapacityMeters;
-import io.kvasir.node.feed.IndexFences;
+import io.kvasir.node.feed.IndexBarriers;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.proto.internal.v1.BulkScanRequest;
 import io.kvasir.proto.internal.v1.BulkScanResponse;
@@ -72,7 +72,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final TransactionRequests transactions;
     private final Locks locks;
     private final FeedRequests feeds;
-    private final FeedFence feedFence;
+    private final FeedBarrier feedBarrier;
     private final StreamReads streams;
     private final BulkRequests bulk;
     private final ChangedKeys changedKeys;
@@ -89,14 +89,14 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     /// @param here returns an executor for the calling thread
     public StorageService(
             Replicas replicas,
-            OwnCluster cluster,
+            ClusterIdCheck cluster,
             DiskReads disk,
             Duration stalenessMax,
             Duration readyTimeout,
             RequestMetrics metrics,
             CapacityMeters meters,
             MemoryLimit responseMemory,
-            IndexFences indexes,
+            IndexBarriers indexes,
             LongSupplier nanos,
             Supplier<Executor> here) {
         Expressions expressions = new Expressions();
@@ -109,7 +109,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 new TransactionRequests(replicas, access, new Steps(commands), capacity);
         this.locks = new Locks(replicas);
         this.feeds = new FeedRequests(access, capacity);
-        this.feedFence = new FeedFence(replicas, access, disk, indexes);
+        this.feedBarrier = new FeedBarrier(replicas, access, disk, indexes);
         this.streams = new StreamReads(access, disk);
         this.bulk = new BulkRequests(access, disk);
         this.changedKeys = new ChangedKeys(access, nanos);
@@ -217,7 +217,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         responder.respond(
                 "pass_feed",
                 observer,
-                caller -> feedFence.pass(request, caller),
+                caller -> feedBarrier.pass(request, caller),
                 error -> PassFeedResponse.newBuilder().setError(error).build(),
                 PassFeedResponse::getError);
     }

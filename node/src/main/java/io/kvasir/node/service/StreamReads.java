@@ -41,7 +41,7 @@ final class StreamReads {
         KeyspaceId table = new KeyspaceId(request.getKeyspace());
         List<KeyRange> ranges = List.of(GlobalKey.keyspaceRange(table));
         return access.leader(request.getPartition(), ranges, caller)
-                .thenCompose(Access::fenced)
+                .thenCompose(Access::afterBarrier)
                 .thenApplyAsync(
                         replica -> {
                             access.requireUnchanged(replica, request.getPartition(), ranges);
@@ -58,7 +58,7 @@ final class StreamReads {
 
     private static TableStreams streams(PartitionState state, KeyspaceId table) {
         if (state.isDropped(table)) {
-            throw new RefusedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
+            throw new RejectedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
         }
         return state.tables().rules(table).map(TableRules::streams).orElse(TableStreams.NONE);
     }
@@ -130,7 +130,7 @@ final class StreamReads {
             ReadChangesRequest request, List<KeyRange> ranges, Replica replica, Tier tier) {
         KeyspaceId table = new KeyspaceId(request.getKeyspace());
         if (replica.quarantine().isPresent()) {
-            throw new RefusedException(ErrorCode.NOT_CAUGHT_UP, "the replica is damaged");
+            throw new RejectedException(ErrorCode.NOT_CAUGHT_UP, "the replica is damaged");
         }
         // Read the state first: the store then contains at least everything in it.
         PartitionState state = replica.state();
@@ -141,12 +141,12 @@ final class StreamReads {
                 streams.stream(request.getStream())
                         .flatMap(stream -> stream.shard(request.getShard()))
                         .orElseThrow(() -> unknown(request, replica));
-        KeyRange held = shard.range().intersection(state.range());
-        if (held == null) {
+        KeyRange owned = shard.range().intersection(state.range());
+        if (owned == null) {
             throw new InvalidArgumentException(
                     "the partition has no keys of shard " + request.getShard());
         }
-        ChangePage page = new ChangePage(request, shard, held, streams.trimmed(), tier);
+        ChangePage page = new ChangePage(request, shard, owned, streams.trimmed(), tier);
         return DiskReads.of(replica, () -> page.read(replica.store(), tier, state.hybridTime()))
                 // Read the trim point last: records are deleted only after the state shows it.
                 .map(response ->
@@ -157,11 +157,11 @@ final class StreamReads {
 
     /// An unknown shard is either new, with the replica lagging, or older than the retention
     /// period.
-    private static RefusedException unknown(ReadChangesRequest request, Replica replica) {
+    private static RejectedException unknown(ReadChangesRequest request, Replica replica) {
         String shard = "shard " + request.getShard() + " of stream " + request.getStream();
         return replica.leadership().ready()
-                ? new RefusedException(ErrorCode.TRIMMED, shard + " has been trimmed")
-                : new RefusedException(
+                ? new RejectedException(ErrorCode.TRIMMED, shard + " has been trimmed")
+                : new RejectedException(
                         ErrorCode.NOT_CAUGHT_UP, shard + " is not known to this replica");
     }
 }

@@ -40,7 +40,7 @@ final class TransactionRequests {
                                 .submit(step, caller.deadlineNanos(), wait)
                                 .thenApplyAsync(
                                         reply ->
-                                                CollectionSizes.told(
+                                                CollectionSizes.withSizes(
                                                         replica,
                                                         request,
                                                         response(replica, ranges, reply)),

@@ -15,7 +15,7 @@ import io.kvasir.proto.internal.v1.PullReplicaRequest;
 import io.kvasir.proto.internal.v1.PullSealedRequest;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
-import io.kvasir.replication.FenceResult;
+import io.kvasir.replication.ReadIndexResult;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,13 +41,13 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
     private static final long RECEIVER_STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private final Replicas replicas;
-    private final OwnCluster cluster;
+    private final ClusterIdCheck cluster;
     private final Throttle throttle;
     private final SealedExport merges;
     private final Semaphore places = new Semaphore(COPIES_MAX);
 
     /// The transfers in flight, by id.
-    private final Map<Long, OutgoingCopy> outgoing = new ConcurrentHashMap<>();
+    private final Map<Long, OutgoingSnapshot> outgoing = new ConcurrentHashMap<>();
 
     private final ExecutorService copies =
             Executors.newFixedThreadPool(
@@ -56,7 +56,7 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
     /// @param bytesPerSecond the limit for all transfers together
     /// @param mergeSteps notified when a partition is sealed
     public TransferService(
-            Replicas replicas, OwnCluster cluster, long bytesPerSecond, MergeSteps mergeSteps) {
+            Replicas replicas, ClusterIdCheck cluster, long bytesPerSecond, MergeSteps mergeSteps) {
         this.replicas = replicas;
         this.cluster = cluster;
         this.throttle = new Throttle(bytesPerSecond);
@@ -75,10 +75,10 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
         }
         var _ =
                 replica.log()
-                        .readFence()
+                        .readBarrier()
                         .thenAccept(result -> {
                             switch (result) {
-                                case FenceResult.Passed(long index) -> {
+                                case ReadIndexResult.Passed(long index) -> {
                                     observer.onNext(
                                             PassFenceResponse.newBuilder()
                                                     .setAppliedIndex(index)
@@ -86,7 +86,7 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                                                     .build());
                                     observer.onCompleted();
                                 }
-                                case FenceResult.Failed(String reason) ->
+                                case ReadIndexResult.Failed(String reason) ->
                                         observer.onError(
                                                 notLeading(request.getPartition(), reason));
                             }
@@ -94,11 +94,11 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
     }
 
     private boolean rejectIfOtherCluster(long named, StreamObserver<?> observer) {
-        Optional<String> refusal = cluster.refusal(named);
-        refusal.ifPresent(reason ->
+        Optional<String> unavailableReason = cluster.unavailableReason(named);
+        unavailableReason.ifPresent(reason ->
                 observer.onError(
                         Status.FAILED_PRECONDITION.withDescription(reason).asRuntimeException()));
-        return refusal.isPresent();
+        return unavailableReason.isPresent();
     }
 
     private static StatusRuntimeException notLeading(long partition, String reason) {
@@ -141,8 +141,8 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
 
     private void resume(
             PullReplicaRequest request, ServerCallStreamObserver<ReplicaChunk> receiver) {
-        OutgoingCopy copy = outgoing.get(request.getCopy());
-        if (copy == null || !copy.resume(receiver, request.getChunksTaken())) {
+        OutgoingSnapshot snapshot = outgoing.get(request.getCopy());
+        if (snapshot == null || !snapshot.resume(receiver, request.getChunksTaken())) {
             receiver.onError(
                     Status.NOT_FOUND
                             .withDescription(
@@ -156,7 +156,7 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
         if (places.tryAcquire()) {
             return true;
         }
-        outgoing.values().forEach(OutgoingCopy::giveUpIfWaiting);
+        outgoing.values().forEach(OutgoingSnapshot::giveUpIfWaiting);
         try {
             return places.tryAcquire(PLACE_WAIT_MS_MAX, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
@@ -173,16 +173,16 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                 request.getResumable()
                         ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)
                         : 0;
-        OutgoingCopy copy = new OutgoingCopy(id, receiver, RETURN_NANOS_MAX);
+        OutgoingSnapshot snapshot = new OutgoingSnapshot(id, receiver, RETURN_NANOS_MAX);
         try {
             copies.execute(() -> {
                 if (id != 0) {
-                    outgoing.put(id, copy);
+                    outgoing.put(id, snapshot);
                 }
                 try {
-                    export(replica, request, copy);
+                    export(replica, request, snapshot);
                 } finally {
-                    outgoing.remove(id, copy);
+                    outgoing.remove(id, snapshot);
                     places.release();
                 }
             });
@@ -199,11 +199,11 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
     @Override
     public void pullSealed(PullSealedRequest request, StreamObserver<ReplicaChunk> observer) {
         if (!rejectIfOtherCluster(request.getPartition().getCluster(), observer)) {
-            merges.answer(request, observer, TransferService::sendNow);
+            merges.respond(request, observer, TransferService::sendNow);
         }
     }
 
-    private void export(Replica replica, PullReplicaRequest request, OutgoingCopy copy) {
+    private void export(Replica replica, PullReplicaRequest request, OutgoingSnapshot snapshot) {
         try {
             replica.applies(request.getAppliedIndexMin(), APPLIED_WAIT_NANOS_MAX).join();
             boolean reached =
@@ -212,9 +212,9 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                             request.getAppliedIndexMin(),
                             chunk -> {
                                 throttle.pass(chunk.getSerializedSize());
-                                return copy.send(chunk);
+                                return snapshot.send(chunk);
                             });
-            ServerCallStreamObserver<ReplicaChunk> receiver = copy.end();
+            ServerCallStreamObserver<ReplicaChunk> receiver = snapshot.end();
             if (receiver.isCancelled()) {
                 return;
             }
@@ -230,7 +230,7 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                                 .asRuntimeException());
             }
         } catch (RuntimeException e) {
-            ExportFailures.tell(replica, copy.end(), e);
+            ExportFailures.report(replica, snapshot.end(), e);
         }
     }
 

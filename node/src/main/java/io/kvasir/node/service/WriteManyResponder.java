@@ -58,22 +58,22 @@ final class WriteManyResponder {
         };
     }
 
-    private synchronized void send(List<Answer> answers) {
+    private synchronized void send(List<Answer> replies) {
         if (open == 0) {
             // The last response has overtaken a notice.
             return;
         }
-        for (int next = 0; next < answers.size(); ) {
+        for (int next = 0; next < replies.size(); ) {
             WriteManyResponse.Builder message = WriteManyResponse.newBuilder();
-            for (int bytes = 0; next < answers.size() && bytes < MESSAGE_BYTES; next++) {
-                message.addAnswers(answers.get(next));
-                bytes += answers.get(next).getSerializedSize();
+            for (int bytes = 0; next < replies.size() && bytes < MESSAGE_BYTES; next++) {
+                message.addAnswers(replies.get(next));
+                bytes += replies.get(next).getSerializedSize();
             }
             caller.onNext(message.build());
         }
         int responses = 0;
-        for (Answer answer : answers) {
-            responses += answer.getResponse().getWaiting() ? 0 : 1;
+        for (Answer response : replies) {
+            responses += response.getResponse().getWaiting() ? 0 : 1;
         }
         ended(responses);
     }

@@ -60,13 +60,13 @@ final class Writes {
     private CompletableFuture<WriteResponse> write(
             WriteRequest request, List<KeyRange> ranges, Replica replica, Caller caller) {
         List<WriteCommand> evaluated = new ArrayList<>(request.getOperationsCount());
-        List<Optional<WriteResult>> refused = new ArrayList<>(request.getOperationsCount());
+        List<Optional<WriteResult>> rejected = new ArrayList<>(request.getOperationsCount());
         for (WriteOperation operation : request.getOperationsList()) {
             try {
                 evaluated.add(commands.of(operation));
-                refused.add(Optional.empty());
+                rejected.add(Optional.empty());
             } catch (InvalidArgumentException e) {
-                refused.add(
+                rejected.add(
                         Optional.of(
                                 WriteResult.newBuilder()
                                         .setError(
@@ -87,21 +87,21 @@ final class Writes {
                             if (isAll(reply, ErrorCode.WRONG_PARTITION)) {
                                 throw access.moved(ranges);
                             }
-                            return CollectionSizes.told(
-                                    replica, request, response(replica, refused, reply));
+                            return CollectionSizes.withSizes(
+                                    replica, request, response(replica, rejected, reply));
                         },
                         caller.thread());
     }
 
     private static WriteResponse response(
-            Replica replica, List<Optional<WriteResult>> refused, WriteReply reply) {
+            Replica replica, List<Optional<WriteResult>> rejected, WriteReply reply) {
         if (isAll(reply, ErrorCode.NOT_LEADER)) {
-            throw new RefusedException(Failures.notLeader(replica));
+            throw new RejectedException(Failures.notLeader(replica));
         }
         WriteResponse.Builder response =
                 WriteResponse.newBuilder().setAppliedIndex(reply.appliedIndex());
         int next = 0;
-        for (Optional<WriteResult> early : refused) {
+        for (Optional<WriteResult> early : rejected) {
             response.addResults(
                     early.isPresent()
                             ? early.get()

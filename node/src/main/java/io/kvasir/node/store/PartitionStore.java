@@ -32,5 +32,5 @@ public interface PartitionStore extends StoreReader {
     void reclaim(KeyRange range);
 
     /// Starts receiving a snapshot that will replace the whole store.
-    StagedCopy stage();
+    StagedSnapshot stage();
 }

@@ -32,13 +32,13 @@ class AwaitedChildIT {
     private static final PartitionId CHILD = new PartitionId(8);
     private static final String[] ALL = {"n1", "n2", "n3"};
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private TestNodes nodes;
     private final Map<String, HeldSplit> splits = new TreeMap<>();
 
     @BeforeEach
     void start() {
-        nodes = new TestNodes(folder, Duration.ofSeconds(3));
+        nodes = new TestNodes(directory, Duration.ofSeconds(3));
         for (String name : ALL) {
             HeldSplit split = new HeldSplit(SplitSteps.Step.SEEDED);
             splits.put(name, split);
@@ -67,8 +67,8 @@ class AwaitedChildIT {
         assertThat(other.hasError()).as("the parent serves meanwhile: %s", other).isFalse();
         splits.values().forEach(HeldSplit::release);
         splits.values().forEach(HeldSplit::goOn);
-        ReadResponse answer = early.get(1, TimeUnit.MINUTES);
-        assertThat(answer.hasError()).as("%s", answer).isFalse();
+        ReadResponse response = early.get(1, TimeUnit.MINUTES);
+        assertThat(response.hasError()).as("%s", response).isFalse();
     }
 
     private static ReadRequest strongRead(PartitionId partition, long epoch, String key) {

@@ -16,7 +16,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.BulkRules;
 import io.kvasir.node.partition.TableRules;
-import io.kvasir.node.partition.command.TransactionAnswer;
+import io.kvasir.node.partition.command.TransactionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.maintenance.Maintenance;
@@ -240,7 +240,7 @@ class BulkStorageIT {
         await().atMost(TestNodes.TIMEOUT)
                 .until(() ->
                         leader().proposer().submit(prepare, untilNanos).join().outcome()
-                                instanceof TransactionAnswer.Accepted);
+                                instanceof TransactionResult.Accepted);
 
         Cut cut = bulk.cut(keys, 0, 1, deadline()).getFirst();
         assertThat(cut.closed()).isEqualTo(cut.present());

@@ -26,37 +26,37 @@ class ClusterMembershipTest {
 
     @Test
     void staysInClusterItJoined() {
-        try (DataDirectory folder = open()) {
-            ClusterMembership membership = new ClusterMembership(folder);
+        try (DataDirectory directory = open()) {
+            ClusterMembership membership = new ClusterMembership(directory);
             assertThat(membership.isOwn(FIRST_RELEASE)).isTrue();
-            assertThat(folder.cluster()).isEmpty();
-            assertThat(membership.isOwn(answer(CLUSTER))).isTrue();
+            assertThat(directory.cluster()).isEmpty();
+            assertThat(membership.isOwn(respond(CLUSTER))).isTrue();
         }
-        try (DataDirectory folder = open()) {
-            ClusterMembership membership = new ClusterMembership(folder);
-            assertThat(folder.cluster()).isEqualTo(Optional.of(CLUSTER));
-            assertThat(folder.level()).isEqualTo(Level.OF_BUILD);
+        try (DataDirectory directory = open()) {
+            ClusterMembership membership = new ClusterMembership(directory);
+            assertThat(directory.cluster()).isEqualTo(Optional.of(CLUSTER));
+            assertThat(directory.level()).isEqualTo(Level.OF_BUILD);
             assertThat(membership.cluster().named()).isEqualTo(CLUSTER.value());
-            assertThat(membership.isOwn(answer(new ClusterId(8)))).isFalse();
+            assertThat(membership.isOwn(respond(new ClusterId(8)))).isFalse();
             assertThat(membership.isOwn(FIRST_RELEASE)).isFalse();
-            assertThat(membership.isOwn(answer(CLUSTER))).isTrue();
+            assertThat(membership.isOwn(respond(CLUSTER))).isTrue();
         }
     }
 
     /// The first release compares the node name with the `node` property.
     @Test
     void firstReleaseRejectsDirectoryOfHigherLevel() throws IOException {
-        try (DataDirectory folder = open()) {
+        try (DataDirectory directory = open()) {
             assertThat(identity().getProperty("node")).isEqualTo(NODE.value());
-            new ClusterMembership(folder).isOwn(answer(CLUSTER));
+            new ClusterMembership(directory).isOwn(respond(CLUSTER));
         }
         assertThat(identity().getProperty("node")).isNotEqualTo(NODE.value());
     }
 
     @Test
     void rejectsDirectoryAboveBuildLevel() {
-        try (DataDirectory folder = open()) {
-            folder.join(CLUSTER, new Level(Level.OF_BUILD.value() + 1));
+        try (DataDirectory directory = open()) {
+            directory.join(CLUSTER, new Level(Level.OF_BUILD.value() + 1));
         }
         assertThatThrownBy(this::open)
                 .isInstanceOf(IllegalStateException.class)
@@ -75,7 +75,7 @@ class ClusterMembershipTest {
         return DataDirectory.open(root, NODE, new Random(1));
     }
 
-    private static HeartbeatResponse answer(ClusterId cluster) {
+    private static HeartbeatResponse respond(ClusterId cluster) {
         return HeartbeatResponse.newBuilder()
                 .setCluster(cluster.value())
                 .setLevel(Level.OF_BUILD.value())

@@ -22,13 +22,13 @@ class ControlPlaneLinkTest {
     private static final long SLOW_MILLIS = 400;
 
     private final List<HeartbeatRequest> reports = new CopyOnWriteArrayList<>();
-    private volatile long answerMillis;
+    private volatile long responseMillis;
 
     private final class ControlPlane extends ControlPlaneGrpc.ControlPlaneImplBase {
         @Override
         public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> reply) {
             reports.add(request);
-            CompletableFuture.delayedExecutor(answerMillis, TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(responseMillis, TimeUnit.MILLISECONDS)
                     .execute(() -> {
                         reply.onNext(HeartbeatResponse.getDefaultInstance());
                         reply.onCompleted();
@@ -52,7 +52,7 @@ class ControlPlaneLinkTest {
             assertThat(reports.getLast().getPromptNowMs())
                     .isEqualTo(reports.get(reports.size() - 2).getNowMs());
 
-            answerMillis = SLOW_MILLIS;
+            responseMillis = SLOW_MILLIS;
             assertThat(link.report(HeartbeatRequest.newBuilder())).isPresent();
             assertThat(link.report(HeartbeatRequest.newBuilder())).isPresent();
             assertThat(reports.getLast().getPromptNowMs()).isZero();

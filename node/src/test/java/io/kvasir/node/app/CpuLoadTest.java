@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 class CpuLoadTest {
     private long now;
     private double latest;
-    private int asked;
+    private int requested;
     private final CpuLoad load = new CpuLoad(this::latest, () -> now);
 
     private double latest() {
-        asked++;
+        requested++;
         return latest;
     }
 
@@ -30,7 +30,7 @@ class CpuLoadTest {
         latest = 0;
         pass(Duration.ofMillis(10));
         assertThat(load.recent()).as("another node of the process asks").hasValue(0.5);
-        assertThat(asked).isEqualTo(2);
+        assertThat(requested).isEqualTo(2);
     }
 
     @Test

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FirstReportIT {
-    private static final long ANSWER_MILLIS = 500;
+    private static final long RESPONSE_MILLIS = 500;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final AtomicInteger reports = new AtomicInteger();
-    private volatile boolean answered;
+    private volatile boolean responded;
 
     private final class SlowControlPlane extends ControlPlaneGrpc.ControlPlaneImplBase {
         @Override
@@ -38,9 +38,9 @@ class FirstReportIT {
                 reply.onError(Status.INVALID_ARGUMENT.asRuntimeException());
                 return;
             }
-            CompletableFuture.delayedExecutor(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(RESPONSE_MILLIS, TimeUnit.MILLISECONDS)
                     .execute(() -> {
-                        answered = request.hasNode();
+                        responded = request.hasNode();
                         reply.onNext(HeartbeatResponse.getDefaultInstance());
                         reply.onCompleted();
                     });
@@ -61,7 +61,7 @@ class FirstReportIT {
                         .until(() -> link.report(HeartbeatRequest.newBuilder()).isPresent());
             }
             try (StorageNode node = StorageNode.start(config(address))) {
-                assertThat(answered).as("%s serves after the answer", node.id()).isTrue();
+                assertThat(responded).as("%s serves after the answer", node.id()).isTrue();
             }
         }
     }
@@ -74,7 +74,7 @@ class FirstReportIT {
                 0,
                 0,
                 0,
-                folder,
+                directory,
                 "",
                 List.of(controlPlane),
                 new NodeConfig.Memory(32 << 20, 8 << 20, 8 << 20),

@@ -19,12 +19,12 @@ class LeadershipTransfersIT {
     private static final long BEGUN = 1_000;
     private static final long AWHILE = Duration.ofSeconds(2).toNanos();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// Otherwise a stopping node would get its leaderships back while transferring them.
     @Test
     void newLeaderKeepsLeadershipForMinimumTime() {
-        try (TestNodes nodes = new TestNodes(folder)) {
+        try (TestNodes nodes = new TestNodes(directory)) {
             nodes.start("n1");
             nodes.start("n2");
             nodes.start("n3");
@@ -59,7 +59,7 @@ class LeadershipTransfersIT {
     /// Each attempt blocks the partition's writers for a second.
     @Test
     void backsOffAfterEachFailedTransfer() {
-        try (TestNodes nodes = new TestNodes(folder)) {
+        try (TestNodes nodes = new TestNodes(directory)) {
             nodes.start("n1");
             nodes.bootstrap(PARTITION, "n1");
             Replica led = nodes.replicaOf(nodes.leader(PARTITION), PARTITION);

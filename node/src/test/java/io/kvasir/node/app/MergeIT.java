@@ -45,14 +45,14 @@ class MergeIT {
     private static final int KEYS = 60;
     private static final boolean ALL_CRASHES = Boolean.getBoolean("kvasir.crashes.all");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private TestNodes nodes;
     private CounterWorld counters;
     private MergeOrders orders;
 
     @BeforeEach
     void prepare() {
-        nodes = new TestNodes(folder);
+        nodes = new TestNodes(directory);
         counters = new CounterWorld(nodes, KEYS, MergeOrders.LEFT, MergeOrders.RIGHT);
         orders = new MergeOrders(nodes, counters.cut());
     }
@@ -81,14 +81,14 @@ class MergeIT {
         counters.start();
         int before = counters.reads();
         await().atMost(TIMEOUT).until(() -> counters.reads() > before + KEYS);
-        Replica absorbed = nodes.replicaOf(MergeOrders.RIGHT_NODES.getFirst(), MergeOrders.RIGHT);
+        Replica merged = nodes.replicaOf(MergeOrders.RIGHT_NODES.getFirst(), MergeOrders.RIGHT);
         orders.merge();
         orders.untilMerged();
         int after = counters.reads();
         await().atMost(TIMEOUT).until(() -> counters.reads() > after + KEYS);
         counters.stop();
         requireOne();
-        assertThat(absorbed.collectionBytes(counters.keys().getLast()))
+        assertThat(merged.collectionBytes(counters.keys().getLast()))
                 .as("for the reply to a last write")
                 .isZero();
     }
@@ -150,13 +150,13 @@ class MergeIT {
         counters.start();
         orders.merge();
         orders.until(point::isReached);
-        String struck = nodes.leader(step == Step.SEALED ? MergeOrders.RIGHT : MergeOrders.LEFT);
-        nodes.expectCrash(struck);
+        String injected = nodes.leader(step == Step.SEALED ? MergeOrders.RIGHT : MergeOrders.LEFT);
+        nodes.expectCrash(injected);
         point.crashFirst();
-        nodes.stop(struck);
+        nodes.stop(injected);
         // The sealed partition's clients must not wait for that node.
         orders.untilMerged();
-        nodes.start(struck, hooks(SplitSteps.NONE, MergeSteps.NONE));
+        nodes.start(injected, hooks(SplitSteps.NONE, MergeSteps.NONE));
         counters.stop();
         requireOne();
     }
@@ -263,17 +263,17 @@ class MergeIT {
         counters.incrementAll();
         MergeOrders.LEFT_NODES.forEach(name -> nodes.awaitReplicaCaughtUp(MergeOrders.LEFT, name));
         String slow = nodes.follower(MergeOrders.LEFT);
-        HeldSplit held = splits.get(slow);
-        held.hold();
+        HeldSplit actual = splits.get(slow);
+        actual.hold();
         nodes.split(MergeOrders.LEFT, MergeOrders.RIGHT, counters.cut(), three);
-        held.awaitReached();
+        actual.awaitReached();
         counters.incrementAll();
         orders.onThree();
         orders.merge();
         orders.untilMerged();
         counters.incrementAll();
         nodes.awaitReplicaCaughtUp(MergeOrders.LEFT, slow);
-        held.goOn();
+        actual.goOn();
         requireOne();
     }
 

@@ -33,7 +33,7 @@ final class MergeOrders {
     private List<String> rightNodes = RIGHT_NODES;
     private long leftEpoch = 1;
     private long bytesMax = 64 << 20;
-    private boolean founded;
+    private boolean initial;
     private boolean ordered;
     private boolean abandoned;
 
@@ -47,15 +47,15 @@ final class MergeOrders {
     }
 
     void found() {
-        tell();
+        report();
         nodes.leader(LEFT);
         nodes.leader(RIGHT);
-        founded = true;
+        initial = true;
     }
 
     /// The right one was split off the left one, and is on the same nodes.
     void onThree() {
-        founded = true;
+        initial = true;
         leftEpoch = 2;
         rightNodes = LEFT_NODES;
     }
@@ -78,7 +78,7 @@ final class MergeOrders {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> {
-                    tell();
+                    report();
                     return condition.getAsBoolean();
                 });
     }
@@ -106,19 +106,19 @@ final class MergeOrders {
                 .map(replica -> replica.state());
     }
 
-    private void tell() {
+    private void report() {
         if (decided.isEmpty()) {
             decided = leaderState(LEFT).filter(state -> state.epoch().value() > leftEpoch);
         }
         if (decided.isPresent() && isMerged(decided.get())) {
-            nodes.tell(
+            nodes.report(
                     Set.of(RIGHT),
                     nodes.assignment(LEFT, KeyRange.ALL, false, array(LEFT_NODES)).build());
             return;
         }
         List<Assignment> assignments = new ArrayList<>();
-        Assignment.Builder left = nodes.assignment(LEFT, leftRange, !founded, array(LEFT_NODES));
-        Assignment.Builder right = nodes.assignment(RIGHT, rightRange, !founded, array(rightNodes));
+        Assignment.Builder left = nodes.assignment(LEFT, leftRange, !initial, array(LEFT_NODES));
+        Assignment.Builder right = nodes.assignment(RIGHT, rightRange, !initial, array(rightNodes));
         if (ordered && decided.isEmpty()) {
             left.setMerge(order());
         }
@@ -127,7 +127,7 @@ final class MergeOrders {
         }
         assignments.add(left.build());
         assignments.add(right.build());
-        nodes.tell(Set.of(), assignments.toArray(Assignment[]::new));
+        nodes.report(Set.of(), assignments.toArray(Assignment[]::new));
     }
 
     private MergeOrder order() {

@@ -53,7 +53,7 @@ class SplitIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final int KEYS = 60;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private TestNodes nodes;
     private final TreeMap<Bytes, String> names = new TreeMap<>();
     private final Map<String, Integer> counts = new LinkedHashMap<>();
@@ -61,7 +61,7 @@ class SplitIT {
 
     @BeforeEach
     void prepare() {
-        nodes = new TestNodes(folder);
+        nodes = new TestNodes(directory);
         for (int i = 0; i < KEYS; i++) {
             names.put(key("k" + i), "k" + i);
         }
@@ -98,10 +98,10 @@ class SplitIT {
         begin();
         nodes.split(PARENT, CHILD, cut(), "n1", "n2", "n3");
         awaitSplit();
-        ReadResponse refused =
+        ReadResponse rejected =
                 nodes.read(nodes.leader(PARENT), PARENT, keysRead(List.of(names.lastKey())), 1);
-        assertThat(refused.getError().getCode()).isEqualTo(ErrorCode.WRONG_PARTITION.number());
-        assertThat(refused.getError().getPartitionsList())
+        assertThat(rejected.getError().getCode()).isEqualTo(ErrorCode.WRONG_PARTITION.number());
+        assertThat(rejected.getError().getPartitionsList())
                 .anySatisfy(partition -> {
                     assertThat(partition.getId()).isEqualTo(CHILD.value());
                     assertThat(ItemCodec.fromWire(partition.getRange().getStart()))

@@ -15,13 +15,13 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.StreamView;
-import io.kvasir.node.partition.ExpiryRule;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
+import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.stream.StreamRule;
-import io.kvasir.node.partition.ttl.Expiry;
-import io.kvasir.node.partition.ttl.ExpiryKey;
+import io.kvasir.node.partition.ttl.TtlEntries;
+import io.kvasir.node.partition.ttl.TtlKey;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Change;
@@ -56,12 +56,12 @@ class StreamIT {
     private static final List<String> ALL = List.of("n1", "n2", "n3");
     private static final String DIGITS = "2345678901234567890123456789012345678";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private TestNodes nodes;
 
     @BeforeEach
     void start() {
-        nodes = new TestNodes(folder);
+        nodes = new TestNodes(directory);
         ALL.forEach(nodes::start);
         nodes.bootstrap(PARTITION, "n1", "n2", "n3");
         nodes.leader(PARTITION);
@@ -69,10 +69,10 @@ class StreamIT {
         setRules(1, Optional.empty());
     }
 
-    private void setRules(long version, Optional<ExpiryRule> expiry) {
+    private void setRules(long version, Optional<TtlRule> ttl) {
         StreamRule stream = new StreamRule(1, StreamView.NEW_AND_OLD_IMAGES, 24, false, List.of());
         TableRules rules =
-                new TableRules(version, expiry, List.of(), List.of("pk"))
+                new TableRules(version, ttl, List.of(), List.of("pk"))
                         .with(new TableStreams(List.of(stream), 0));
         submit(
                 SystemCommand.fence(
@@ -190,11 +190,11 @@ class StreamIT {
 
     @Test
     void recordsExpiredItemAsOldImageWhenReplaced() {
-        setRules(2, Optional.of(new ExpiryRule(Bytes.utf8("v"), 2, false, Optional.empty())));
+        setRules(2, Optional.of(new TtlRule(Bytes.utf8("v"), 2, false, Optional.empty())));
         long now = System.currentTimeMillis() / 1_000;
         // No item that expires in this hour is deleted from now on.
-        long step = ExpiryKey.lastOver(now + 3_600);
-        submit(SystemCommand.fence((state, nowMs, view) -> Expiry.open(state, step)));
+        long step = TtlKey.lastOver(now + 3_600);
+        submit(SystemCommand.fence((state, nowMs, view) -> TtlEntries.open(state, step)));
         Item expired = item("a", AttributeValue.of(now - 10));
         put("a", expired);
         assertThat(put("a", item("a", AttributeValue.of("new"))).getOldSizeBytes())
@@ -221,11 +221,11 @@ class StreamIT {
         next.setFrom(nodes.stub(follower).readChanges(next.build()).getCompleteTo() + 1);
         ReadChangesResponse none = nodes.stub(follower).readChanges(next.setWaitMs(50).build());
         assertThat(none.getChangesList()).isEmpty();
-        CompletableFuture<ReadChangesResponse> answer =
+        CompletableFuture<ReadChangesResponse> response =
                 CompletableFuture.supplyAsync(
                         () -> nodes.stub(follower).readChanges(next.setWaitMs(9_000).build()));
         put("b", item("b", AttributeValue.of("blue")));
-        assertThat(answer.get(20, TimeUnit.SECONDS).getChangesList())
+        assertThat(response.get(20, TimeUnit.SECONDS).getChangesList())
                 .extracting(Change::getKey)
                 .containsExactly(ItemCodec.toWire(key("b")));
     }

@@ -61,9 +61,9 @@ final class TestNodes implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Epoch EPOCH = Epoch.FIRST;
 
-    private static final int DAMAGED_AT = 40;
+    private static final int CORRUPT_AT = 40;
 
-    private final Path folder;
+    private final Path directory;
     private final Duration electionMin;
 
     /// Reserved for restarts, so that no outgoing connection takes a node's port meanwhile.
@@ -81,14 +81,14 @@ final class TestNodes implements AutoCloseable {
     /// 0 if the cluster has no id.
     private long cluster;
 
-    TestNodes(Path folder) {
-        this(folder, NodeConfig.Timing.DEFAULT.electionMin());
+    TestNodes(Path directory) {
+        this(directory, NodeConfig.Timing.DEFAULT.electionMin());
     }
 
     /// @param electionMin the minimum election timeout, and how long a request waits for an
     ///   election
-    TestNodes(Path folder, Duration electionMin) {
-        this.folder = folder;
+    TestNodes(Path directory, Duration electionMin) {
+        this.directory = directory;
         this.electionMin = electionMin;
     }
 
@@ -107,7 +107,7 @@ final class TestNodes implements AutoCloseable {
                         before == null ? ports.next() : port(before.storageAddress()),
                         before == null ? ports.next() : port(before.raftAddress()),
                         0,
-                        folder.resolve(name),
+                        directory.resolve(name),
                         "",
                         List.of(),
                         new NodeConfig.Memory(32 << 20, 8 << 20, 8 << 20),
@@ -168,13 +168,13 @@ final class TestNodes implements AutoCloseable {
     }
 
     /// Flips a bit in the first block of every table file of a node.
-    void damageTables(String name) throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve(name))) {
+    void corruptTables(String name) throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve(name))) {
             for (Path file : files.filter(each -> each.toString().endsWith(".sst")).toList()) {
                 try (RandomAccessFile table = new RandomAccessFile(file.toFile(), "rw")) {
-                    table.seek(DAMAGED_AT);
+                    table.seek(CORRUPT_AT);
                     int before = table.read();
-                    table.seek(DAMAGED_AT);
+                    table.seek(CORRUPT_AT);
                     table.write(before ^ 1);
                 }
             }
@@ -182,12 +182,12 @@ final class TestNodes implements AutoCloseable {
     }
 
     void wipe(String name) {
-        delete(folder.resolve(name));
+        delete(directory.resolve(name));
     }
 
     /// Deletes part of a node's data directory.
     void lose(String name, String part) {
-        delete(folder.resolve(name).resolve(part));
+        delete(directory.resolve(name).resolve(part));
     }
 
     private static void delete(Path root) {
@@ -255,10 +255,10 @@ final class TestNodes implements AutoCloseable {
     }
 
     /// Sends every node its assignments and the merged partitions.
-    void tell(Set<PartitionId> gone, Assignment... assignments) {
+    void report(Set<PartitionId> gone, Assignment... assignments) {
         version++;
         running.forEach((name, node) -> {
-            HeartbeatResponse.Builder response = answer().setVersion(version);
+            HeartbeatResponse.Builder response = respond().setVersion(version);
             known.values().forEach(each -> response.addNodes(ClusterCodec.toWire(each)));
             gone.forEach(each -> response.addGonePartitions(each.value()));
             for (Assignment each : assignments) {
@@ -276,7 +276,7 @@ final class TestNodes implements AutoCloseable {
         order(partition, false, List.of(), Optional.empty(), members);
     }
 
-    private HeartbeatResponse.Builder answer() {
+    private HeartbeatResponse.Builder respond() {
         return HeartbeatResponse.newBuilder()
                 .setCluster(cluster)
                 .setLevel(cluster == 0 ? 0 : Level.OF_BUILD.value());
@@ -315,7 +315,7 @@ final class TestNodes implements AutoCloseable {
         split.ifPresent(assignment::setSplit);
         dropped.forEach(keyspace -> assignment.addDropKeyspaces(keyspace.value()));
         HeartbeatResponse.Builder response =
-                answer().setVersion(++version).addAssignments(assignment);
+                respond().setVersion(++version).addAssignments(assignment);
         known.values().forEach(node -> response.addNodes(ClusterCodec.toWire(node)));
         running.values().forEach(node -> node.assign(response.build()));
     }
@@ -397,7 +397,7 @@ final class TestNodes implements AutoCloseable {
                         response -> !isAgain(response.getError().getCode()));
     }
 
-    ReadResponse readUntilAnswered(String name, PartitionId partition, ReadRequest request) {
+    ReadResponse readUntilResponse(String name, PartitionId partition, ReadRequest request) {
         return await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> read(name, partition, request), response -> !response.hasError());

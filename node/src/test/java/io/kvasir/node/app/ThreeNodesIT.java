@@ -84,12 +84,12 @@ class ThreeNodesIT {
                     Capacity.OnDemand.UNLIMITED,
                     Index.State.ACTIVE);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private TestNodes nodes;
 
     @BeforeEach
     void start() {
-        nodes = new TestNodes(folder);
+        nodes = new TestNodes(directory);
         ALL.forEach(nodes::start);
         nodes.bootstrap(PARTITION, "n1", "n2", "n3");
     }
@@ -109,22 +109,22 @@ class ThreeNodesIT {
         }
         await().atMost(TestNodes.TIMEOUT)
                 .untilAsserted(() -> {
-                    Map<Integer, WriteResponse> answers = new TreeMap<>();
+                    Map<Integer, WriteResponse> responses = new TreeMap<>();
                     nodes.stub(nodes.leader(PARTITION))
                             .writeMany(call.build())
                             .forEachRemaining(message ->
                                     message.getAnswersList()
                                             .forEach(each ->
-                                                    answers.put(
+                                                    responses.put(
                                                             each.getPosition(),
                                                             each.getResponse())));
-                    assertThat(answers.values())
+                    assertThat(responses.values())
                             .extracting(response -> response.getError().getCode())
                             .containsExactly(0, ErrorCode.WRONG_PARTITION.number(), 0);
-                    assertThat(answers.get(2).getAppliedIndex())
+                    assertThat(responses.get(2).getAppliedIndex())
                             .as("they share an entry")
                             .isPositive()
-                            .isEqualTo(answers.get(0).getAppliedIndex());
+                            .isEqualTo(responses.get(0).getAppliedIndex());
                 });
         assertThat(List.of("k1", "k2", "k3"))
                 .map(key ->
@@ -137,7 +137,7 @@ class ThreeNodesIT {
     @Test
     void completesInFlightWritesNormallyOnShutdown() {
         nodes.close();
-        nodes = new TestNodes(folder.resolve("long-timeout"), Duration.ofSeconds(5));
+        nodes = new TestNodes(directory.resolve("long-timeout"), Duration.ofSeconds(5));
         ALL.forEach(nodes::start);
         nodes.bootstrap(PARTITION, "n1", "n2", "n3");
         String leader = nodes.leader(PARTITION);
@@ -192,15 +192,15 @@ class ThreeNodesIT {
         named.getPartitionBuilder().setId(PARTITION.value()).setEpoch(1);
 
         named.getPartitionBuilder().setCluster(8);
-        ReadResponse refused = nodes.stub(leader).read(named.build());
+        ReadResponse rejected = nodes.stub(leader).read(named.build());
         named.getPartitionBuilder().setCluster(7);
-        ReadResponse answered = nodes.stub(leader).read(named.build());
+        ReadResponse responded = nodes.stub(leader).read(named.build());
 
-        assertThat(refused.getError().getCode()).isEqualTo(ErrorCode.WRONG_PARTITION.number());
-        assertThat(refused.getError().getMessage())
+        assertThat(rejected.getError().getCode()).isEqualTo(ErrorCode.WRONG_PARTITION.number());
+        assertThat(rejected.getError().getMessage())
                 .contains(new ClusterId(7).toString(), new ClusterId(8).toString());
-        assertThat(refused.getError().getPartitionsList()).isEmpty();
-        assertThat(answered.getItems(0).getFound()).isTrue();
+        assertThat(rejected.getError().getPartitionsList()).isEmpty();
+        assertThat(responded.getItems(0).getFound()).isTrue();
     }
 
     @Test
@@ -212,7 +212,7 @@ class ThreeNodesIT {
                         keys(Consistency.EVENTUAL, "s").toBuilder()
                                 .setAppliedIndexMin(response.getAppliedIndex())
                                 .build();
-                ReadResponse read = nodes.readUntilAnswered(name, PARTITION, request);
+                ReadResponse read = nodes.readUntilResponse(name, PARTITION, request);
                 assertThat(read.getItems(0).getItem())
                         .isEqualTo(ItemCodec.toBytes(item("s", "v" + i)));
             }
@@ -395,7 +395,7 @@ class ThreeNodesIT {
         nodes.awaitCaughtUp(PARTITION, victim);
         for (int i = 0; i < 100; i++) {
             ReadResponse read =
-                    nodes.readUntilAnswered(victim, PARTITION, keys(Consistency.EVENTUAL, "k" + i));
+                    nodes.readUntilResponse(victim, PARTITION, keys(Consistency.EVENTUAL, "k" + i));
             assertThat(read.getItems(0).getFound()).as("k" + i).isTrue();
         }
     }
@@ -414,7 +414,7 @@ class ThreeNodesIT {
                                         .size()
                                 == 2);
         nodes.node(away).replicas().remove(PARTITION);
-        Path tombstone = folder.resolve(away + "/raft/group/" + PARTITION.value() + ".removed");
+        Path tombstone = directory.resolve(away + "/raft/group/" + PARTITION.value() + ".removed");
         assertThat(tombstone).isNotEmptyFile();
         Files.write(tombstone, new byte[0]);
         long written = nodes.writeAll(PARTITION, List.of(put("meanwhile", "1"))).getAppliedIndex();
@@ -474,25 +474,26 @@ class ThreeNodesIT {
         nodes.write(PARTITION, put("a", "kept"));
         nodes.stop("n3");
         nodes.lose("n3", part);
-        Files.createDirectories(folder.resolve("n3").resolve(part));
+        Files.createDirectories(directory.resolve("n3").resolve(part));
         nodes.start("n3");
         nodes.bootstrap(PARTITION, "n1", "n2", "n3");
         nodes.write(PARTITION, put("b", "kept"));
-        Replicas damaged = nodes.node("n3").replicas();
-        assertThat(damaged.stopped()).containsExactly(PARTITION);
-        assertThat(damaged.all()).isEmpty();
-        nodes.tell(Set.of(), nodes.assignment(PARTITION, KeyRange.ALL, false, "n1", "n2").build());
-        await().atMost(TestNodes.TIMEOUT).until(() -> damaged.stopped().isEmpty());
+        Replicas corrupt = nodes.node("n3").replicas();
+        assertThat(corrupt.stopped()).containsExactly(PARTITION);
+        assertThat(corrupt.all()).isEmpty();
+        nodes.report(
+                Set.of(), nodes.assignment(PARTITION, KeyRange.ALL, false, "n1", "n2").build());
+        await().atMost(TestNodes.TIMEOUT).until(() -> corrupt.stopped().isEmpty());
         nodes.assign(PARTITION, "n1", "n2", "n3");
         nodes.awaitCaughtUp(PARTITION, "n3");
-        assertThat(damaged.get(PARTITION)).isNotNull();
+        assertThat(corrupt.get(PARTITION)).isNotNull();
     }
 
     @Test
     void failsToStartWhenAllLogsAreMissing() throws IOException {
         nodes.stop("n3");
         nodes.lose("n3", "raft");
-        Files.createDirectories(folder.resolve("n3/raft"));
+        Files.createDirectories(directory.resolve("n3/raft"));
         assertThatThrownBy(() -> nodes.start("n3"))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("empty the whole directory");
@@ -507,11 +508,11 @@ class ThreeNodesIT {
                     put("k" + i, "kept").toBuilder().setClientRequestToken("token-" + i).build());
         }
         String leader = nodes.leader(PARTITION);
-        Replica damaged = nodes.replicaOf(leader, PARTITION);
-        damaged.store().flush().join();
-        nodes.damageTables(leader);
+        Replica corrupt = nodes.replicaOf(leader, PARTITION);
+        corrupt.store().flush().join();
+        nodes.corruptTables(leader);
         nodes.node(leader).replicas().sweepTokens();
-        assertThat(damaged.quarantine()).isPresent();
+        assertThat(corrupt.quarantine()).isPresent();
         // A failed transfer is retried after 20 s.
         await().atMost(TestNodes.TIMEOUT).until(() -> !nodes.leader(PARTITION).equals(leader));
         assertAllFound("kept", 50);
@@ -526,7 +527,7 @@ class ThreeNodesIT {
         }
         String leader = nodes.leader(PARTITION);
         nodes.replicaOf(leader, PARTITION).store().flush().join();
-        nodes.damageTables(leader);
+        nodes.corruptTables(leader);
         nodes.start("n4");
         nodes.assign(PARTITION, "n1", "n2", "n3", "n4");
         await().atMost(Duration.ofSeconds(40))

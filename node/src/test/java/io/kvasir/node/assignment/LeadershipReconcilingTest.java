@@ -83,7 +83,7 @@ class LeadershipReconcilingTest {
         return new Reconciler(SELF).plan(desired, 0, held(role, new LinkedHashMap<>()));
     }
 
-    private static SequencedMap<PartitionId, Held> held(
+    private static SequencedMap<PartitionId, ActualReplica> held(
             Role role, SequencedMap<ReplicaId, FollowerProgress> followers) {
         ReplicaId leader = role == Role.LEADER ? SELF : OTHER;
         ReplicaStatus status =
@@ -95,10 +95,10 @@ class LeadershipReconcilingTest {
                         ALL.stream().map(each -> new Member(each, each.node() + ":1")).toList(),
                         followers,
                         0);
-        SequencedMap<PartitionId, Held> held = new LinkedHashMap<>();
+        SequencedMap<PartitionId, ActualReplica> held = new LinkedHashMap<>();
         held.put(
                 PARTITION,
-                new Held(
+                new ActualReplica(
                         PartitionState.initial(PARTITION, Epoch.FIRST, KeyRange.ALL),
                         Optional.of(status)));
         return held;
@@ -106,11 +106,12 @@ class LeadershipReconcilingTest {
 
     @Test
     void preferredInitialMemberCampaignsFirst() {
-        assertThat(founding(SELF)).containsExactly(new Action.Found(PARTITION_OF_ALL, true));
-        assertThat(founding(OTHER)).containsExactly(new Action.Found(PARTITION_OF_ALL, false));
+        assertThat(initial(SELF)).containsExactly(new Action.StartInitial(PARTITION_OF_ALL, true));
+        assertThat(initial(OTHER))
+                .containsExactly(new Action.StartInitial(PARTITION_OF_ALL, false));
     }
 
-    private static List<Action> founding(ReplicaId leader) {
+    private static List<Action> initial(ReplicaId leader) {
         SequencedMap<PartitionId, Desired> desired = new LinkedHashMap<>();
         desired.put(
                 PARTITION,

@@ -39,35 +39,35 @@ class MergeReconcilingTest {
 
     @Test
     void mergesOnlyWithCaughtUpMembersAndMatchingEpoch() {
-        MergeOrder order = order(false);
+        MergeCommand command = order(false);
         PartitionState state = PartitionState.initial(LEFT, Epoch.FIRST, FIRST_HALF);
-        assertThat(plan(left(order), state, leading(10, 10)))
-                .containsExactly(new Action.Merge(LEFT, order));
-        assertThat(plan(left(order), state, leading(10_000, 10))).isEmpty();
-        assertThat(plan(left(order), state, following())).isEmpty();
+        assertThat(plan(left(command), state, leading(10, 10)))
+                .containsExactly(new Action.Merge(LEFT, command));
+        assertThat(plan(left(command), state, leading(10_000, 10))).isEmpty();
+        assertThat(plan(left(command), state, following())).isEmpty();
         PartitionState later = PartitionState.initial(LEFT, Epoch.FIRST.next(), KeyRange.ALL);
-        assertThat(plan(left(order), later, leading(10, 10))).isEmpty();
+        assertThat(plan(left(command), later, leading(10, 10))).isEmpty();
     }
 
     @Test
     void resumesMergeWhileFormerLeaderLags() {
-        MergeOrder order = order(false);
+        MergeCommand command = order(false);
         PartitionState state =
                 with(
                         PartitionState.initial(LEFT, Epoch.FIRST, FIRST_HALF),
-                        Optional.of(new Merging.Absorbing(RIGHT, SECOND_HALF, 1, 0, 0)));
-        assertThat(plan(left(order), state, leading(10_000, 10)))
-                .containsExactly(new Action.Merge(LEFT, order));
+                        Optional.of(new Merging.Receiving(RIGHT, SECOND_HALF, 1, 0, 0)));
+        assertThat(plan(left(command), state, leading(10_000, 10)))
+                .containsExactly(new Action.Merge(LEFT, command));
     }
 
     @Test
     void abortsMergeWhileMembersLag() {
-        MergeOrder order = order(true);
+        MergeCommand command = order(true);
         PartitionState state = PartitionState.initial(LEFT, Epoch.FIRST, FIRST_HALF);
-        assertThat(plan(left(order), state, leading(10_000, 10)))
-                .containsExactly(new Action.AbandonMerge(LEFT, order));
+        assertThat(plan(left(command), state, leading(10_000, 10)))
+                .containsExactly(new Action.AbandonMerge(LEFT, command));
         PartitionState later = PartitionState.initial(LEFT, Epoch.FIRST.next(), FIRST_HALF);
-        assertThat(plan(left(order), later, leading(10, 10))).isEmpty();
+        assertThat(plan(left(command), later, leading(10, 10))).isEmpty();
     }
 
     @Test
@@ -112,16 +112,16 @@ class MergeReconcilingTest {
         return reconciler.plan(map(List.of(desired)), AGE, held(state, status));
     }
 
-    private static MergeOrder order(boolean abandon) {
-        return new MergeOrder(
+    private static MergeCommand order(boolean abandon) {
+        return new MergeCommand(
                 Epoch.FIRST,
                 new Partition(RIGHT, Epoch.FIRST, SECOND_HALF, List.of(A, B, C), Optional.empty()),
                 1 << 20,
                 abandon);
     }
 
-    private static Desired left(MergeOrder order) {
-        return desired(LEFT, FIRST_HALF, order, null);
+    private static Desired left(MergeCommand command) {
+        return desired(LEFT, FIRST_HALF, command, null);
     }
 
     private static Desired right(Sealed unseal) {
@@ -129,7 +129,7 @@ class MergeReconcilingTest {
     }
 
     private static Desired desired(
-            PartitionId id, KeyRange range, @Nullable MergeOrder merge, @Nullable Sealed unseal) {
+            PartitionId id, KeyRange range, @Nullable MergeCommand merge, @Nullable Sealed unseal) {
         return new Desired(
                 new Partition(id, Epoch.FIRST, range, List.of(A, B, C), Optional.empty()),
                 false,

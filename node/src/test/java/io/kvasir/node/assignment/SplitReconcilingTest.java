@@ -41,18 +41,18 @@ class SplitReconcilingTest {
 
     @Test
     void splitsOnceAllMembersHaveCaughtUp() {
-        SplitOrder order = new SplitOrder(CHILD, Epoch.FIRST, Optional.empty(), false);
-        Desired wanted = desired(PARENT, Epoch.FIRST, KeyRange.ALL, Optional.of(order), null);
+        SplitCommand command = new SplitCommand(CHILD, Epoch.FIRST, Optional.empty(), false);
+        Desired wanted = desired(PARENT, Epoch.FIRST, KeyRange.ALL, Optional.of(command), null);
         PartitionState state = PartitionState.initial(PARENT, Epoch.FIRST, KeyRange.ALL);
         assertThat(plan(List.of(wanted), held(state, leading(10, 10))))
-                .containsExactly(new Action.Split(PARENT, order));
+                .containsExactly(new Action.Split(PARENT, command));
         assertThat(plan(List.of(wanted), held(state, leading(10_000, 10)))).isEmpty();
     }
 
     @Test
     void doesNotRepeatCompletedSplit() {
-        SplitOrder order = new SplitOrder(CHILD, Epoch.FIRST, Optional.empty(), false);
-        Desired wanted = desired(PARENT, Epoch.FIRST, KeyRange.ALL, Optional.of(order), null);
+        SplitCommand command = new SplitCommand(CHILD, Epoch.FIRST, Optional.empty(), false);
+        Desired wanted = desired(PARENT, Epoch.FIRST, KeyRange.ALL, Optional.of(command), null);
         PartitionState state = PartitionState.initial(PARENT, Epoch.FIRST.next(), LEFT);
         assertThat(plan(List.of(wanted), held(state, leading(10, 10)))).isEmpty();
     }
@@ -80,13 +80,13 @@ class SplitReconcilingTest {
 
     @Test
     void keepsChildNotYetInPartitionMap() {
-        SplitOrder order = new SplitOrder(CHILD, Epoch.FIRST, Optional.empty(), false);
-        Desired parent = desired(PARENT, Epoch.FIRST, KeyRange.ALL, Optional.of(order), null);
+        SplitCommand command = new SplitCommand(CHILD, Epoch.FIRST, Optional.empty(), false);
+        Desired parent = desired(PARENT, Epoch.FIRST, KeyRange.ALL, Optional.of(command), null);
         PartitionState child = PartitionState.initial(CHILD, Epoch.FIRST, RIGHT);
-        SequencedMap<PartitionId, Held> held = held(child, forgotten());
+        SequencedMap<PartitionId, ActualReplica> held = held(child, forgotten());
         held.put(
                 PARENT,
-                new Held(
+                new ActualReplica(
                         PartitionState.initial(PARENT, Epoch.FIRST.next(), LEFT),
                         Optional.of(following())));
         assertThat(reconciler.plan(map(List.of(parent)), AGE, held)).isEmpty();
@@ -95,7 +95,7 @@ class SplitReconcilingTest {
     @Test
     void removesLeaderlessMemberOnlyIfRecentlyReportedGone() {
         PartitionState child = PartitionState.initial(CHILD, Epoch.FIRST, RIGHT);
-        SequencedMap<PartitionId, Held> held = held(child, forgotten());
+        SequencedMap<PartitionId, ActualReplica> held = held(child, forgotten());
         Set<PartitionId> gone = Set.of(CHILD);
         assertThat(reconciler.plan(map(List.of()), gone, LONG_AGO, held)).isEmpty();
         assertThat(reconciler.plan(map(List.of()), AGE, held))
@@ -127,7 +127,8 @@ class SplitReconcilingTest {
         assertThat(reconciler.plan(map(List.of(wanted)), AGE, new LinkedHashMap<>())).isEmpty();
     }
 
-    private List<Action> plan(List<Desired> desired, SequencedMap<PartitionId, Held> held) {
+    private List<Action> plan(
+            List<Desired> desired, SequencedMap<PartitionId, ActualReplica> held) {
         return reconciler.plan(map(desired), AGE, held);
     }
 
@@ -148,7 +149,7 @@ class SplitReconcilingTest {
             PartitionId id,
             Epoch epoch,
             KeyRange range,
-            Optional<SplitOrder> split,
+            Optional<SplitCommand> split,
             @Nullable Origin origin) {
         return new Desired(
                 new Partition(id, epoch, range, List.of(A, B, C), Optional.empty()),

@@ -62,9 +62,10 @@ final class ThreeMembers {
                 contactAgeNanos);
     }
 
-    static SequencedMap<PartitionId, Held> held(PartitionState state, ReplicaStatus status) {
-        SequencedMap<PartitionId, Held> held = new LinkedHashMap<>();
-        held.put(state.partition(), new Held(state, Optional.of(status)));
+    static SequencedMap<PartitionId, ActualReplica> held(
+            PartitionState state, ReplicaStatus status) {
+        SequencedMap<PartitionId, ActualReplica> held = new LinkedHashMap<>();
+        held.put(state.partition(), new ActualReplica(state, Optional.of(status)));
         return held;
     }
 

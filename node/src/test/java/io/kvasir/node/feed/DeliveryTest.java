@@ -9,7 +9,7 @@ import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.feed.Delivery.Arrival;
-import io.kvasir.node.feed.IndexPartitions.Answer;
+import io.kvasir.node.feed.IndexPartitions.StepResult;
 import io.kvasir.node.partition.FeedSession;
 import io.kvasir.node.partition.command.FeedStep;
 import java.util.ArrayList;
@@ -40,10 +40,12 @@ class DeliveryTest {
                     }
 
                     @Override
-                    public CompletableFuture<Answer> send(Partition partition, FeedStep step) {
+                    public CompletableFuture<StepResult> send(Partition partition, FeedStep step) {
                         assertThat(step.keys()).allMatch(partition.range()::contains);
                         return CompletableFuture.completedFuture(
-                                partition.equals(MERGED) ? Answer.FAILED : Answer.REDIRECTED);
+                                partition.equals(MERGED)
+                                        ? StepResult.FAILED
+                                        : StepResult.REDIRECTED);
                     }
                 };
         Delivery delivery =

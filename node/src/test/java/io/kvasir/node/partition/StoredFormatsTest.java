@@ -24,7 +24,7 @@ import io.kvasir.node.partition.stream.Shard;
 import io.kvasir.node.partition.stream.StreamRule;
 import io.kvasir.node.partition.stream.StreamedChange;
 import io.kvasir.node.partition.transaction.LockRecord;
-import io.kvasir.node.partition.ttl.ExpiryKey;
+import io.kvasir.node.partition.ttl.TtlKey;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.internal.v1.LogRule;
@@ -81,9 +81,9 @@ class StoredFormatsTest {
 
     @Test
     void encodesExpiryIndexEntry() {
-        Mutation.Put note = ExpiryKey.indexEntry(ExpiryKey.step(1_800_000_000), KEY);
+        Mutation.Put note = TtlKey.indexEntry(TtlKey.step(1_800_000_000), KEY);
         assertPut(note, "608000000106b49d20aabbcc", "e76dd4b0");
-        assertThat(ExpiryKey.globalKey(note.key())).isEqualTo(KEY);
+        assertThat(TtlKey.globalKey(note.key())).isEqualTo(KEY);
     }
 
     @Test
@@ -172,8 +172,7 @@ class StoredFormatsTest {
         TableRules rules =
                 new TableRules(
                         5,
-                        Optional.of(
-                                new ExpiryRule(Bytes.utf8("until"), 3, true, Optional.of(KEY))));
+                        Optional.of(new TtlRule(Bytes.utf8("until"), 3, true, Optional.of(KEY))));
         Mutation.Put stored = rules.mutation(TABLE);
         assertPut(
                 stored,
@@ -185,16 +184,16 @@ class StoredFormatsTest {
 
     @Test
     void encodesExpirySweep() {
-        ExpirySweep sweep = new ExpirySweep(112_499_999, 112_500_000);
+        TtlSweep sweep = new TtlSweep(112_499_999, 112_500_000);
         assertPut(sweep.mutation(), "016578706972792d7377656570", "8ed17391a0bad235a1bad235");
-        assertThat(ExpirySweep.decode(((Mutation.Put) sweep.mutation()).value())).isEqualTo(sweep);
-        assertThat(ExpirySweep.decode(null)).isEqualTo(ExpirySweep.NONE);
+        assertThat(TtlSweep.decode(((Mutation.Put) sweep.mutation()).value())).isEqualTo(sweep);
+        assertThat(TtlSweep.decode(null)).isEqualTo(TtlSweep.NONE);
     }
 
     @Test
     void encodesTableCount() {
-        KeyRange held = new KeyRange(Bytes.EMPTY, null);
-        Bytes key = Counts.first(held, TABLE);
+        KeyRange owned = new KeyRange(Bytes.EMPTY, null);
+        Bytes key = Counts.first(owned, TABLE);
         TableCount count = new TableCount(300, -2, 1, 3);
         assertPut(Counts.put(key, count), "8080000001", "52d2ba0ed804030103");
         assertThat(TableCount.decode(key, count.encode(key))).isEqualTo(count);

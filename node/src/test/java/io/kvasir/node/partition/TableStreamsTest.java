@@ -99,11 +99,11 @@ class TableStreamsTest {
         left.log(Merges.begin(left.state, left.state.epoch(), right.state.partition(), range, 1));
         List<Mutation.Put> records = new ArrayList<>();
         right.store.forEach((key, value) -> {
-            if (Merges.absorbed(range).test(key)) {
+            if (Merges.merged(range).test(key)) {
                 records.add(new Mutation.Put(key, value));
             }
         });
-        left.log(Merges.absorb(left.state, 1, 0, records, left.store::get));
+        left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
         fence(left, state -> Merges.finish(state, 1, records.size(), right.state));
         assertThat(left.state.range().contains(range)).isTrue();
     }
@@ -326,10 +326,10 @@ class TableStreamsTest {
     }
 
     private List<Long> removable() {
-        List<KeyRange> heard = IndexFeeds.consumed(replica.state);
+        List<KeyRange> received = IndexFeeds.consumed(replica.state);
         return replica.store.keySet().stream()
                 .filter(key -> Space.CHANGE.holds(key))
-                .filter(key -> heard.stream().anyMatch(range -> range.contains(key)))
+                .filter(key -> received.stream().anyMatch(range -> range.contains(key)))
                 .map(ChangeRecord::version)
                 .toList();
     }

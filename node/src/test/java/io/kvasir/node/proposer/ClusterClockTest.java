@@ -14,7 +14,7 @@ class ClusterClockTest {
     private long wallMs = NOW_MS;
     private final ClusterClock clock = new ClusterClock(() -> nanos, () -> wallMs, true);
 
-    private void hear(long clusterMs) {
+    private void receive(long clusterMs) {
         clock.update(clusterMs, 0, nanos);
     }
 
@@ -25,7 +25,7 @@ class ClusterClockTest {
 
     @Test
     void wallClockJumpDoesNotAffectVersions() {
-        hear(NOW_MS);
+        receive(NOW_MS);
         pass(300);
         wallMs += DAY_MS;
         assertThat(clock.millis()).isEqualTo(NOW_MS + 300);
@@ -39,24 +39,24 @@ class ClusterClockTest {
         wallMs += DAY_MS;
         clock.restore(NOW_MS - DAY_MS);
         assertThat(clock.millis()).isEqualTo(NOW_MS + DAY_MS);
-        hear(NOW_MS);
+        receive(NOW_MS);
         assertThat(clock.millis()).isEqualTo(NOW_MS);
     }
 
     @Test
     void delayedReportDoesNotMoveTimeBackward() {
-        hear(NOW_MS);
-        long asked = nanos;
+        receive(NOW_MS);
+        long requested = nanos;
         pass(5_000);
-        clock.update(NOW_MS + 10, 0, asked);
+        clock.update(NOW_MS + 10, 0, requested);
         assertThat(clock.millis()).isEqualTo(NOW_MS + 5_000);
     }
 
     @Test
     void delayedFirstReportKeepsCorrectWallClock() {
-        long asked = nanos;
+        long requested = nanos;
         pass(1_600);
-        clock.update(NOW_MS + 10, 0, asked);
+        clock.update(NOW_MS + 10, 0, requested);
         assertThat(clock.millis()).isEqualTo(NOW_MS + 1_600);
     }
 
@@ -70,7 +70,7 @@ class ClusterClockTest {
 
     @Test
     void reportsThatChangeNothingLoseNoFractionsOfMilliseconds() {
-        hear(NOW_MS);
+        receive(NOW_MS);
         for (int report = 0; report < 100; report++) {
             nanos += 900_000;
             clock.update(NOW_MS, 250, nanos);
@@ -94,34 +94,34 @@ class ClusterClockTest {
 
     @Test
     void eachReportCorrectsFastMonotonicClock() {
-        hear(NOW_MS);
+        receive(NOW_MS);
         for (long second = 1; second <= 100; second++) {
             pass(1_500);
             assertThat(clock.millis()).isBetween(NOW_MS + second * 1_000, NOW_MS + second * 1_500);
-            hear(NOW_MS + second * 1_000);
+            receive(NOW_MS + second * 1_000);
             assertThat(clock.millis()).isEqualTo(NOW_MS + second * 1_000);
         }
     }
 
     @Test
     void wallClockADayAheadExpiresNothing() {
-        hear(NOW_MS);
+        receive(NOW_MS);
         wallMs += DAY_MS;
         nanos += TimeUnit.SECONDS.toNanos(10);
-        assertThat(clock.expirySeconds()).isEqualTo(NOW_MS / 1000 + 10);
+        assertThat(clock.ttlSeconds()).isEqualTo(NOW_MS / 1000 + 10);
     }
 
     @Test
     void controlPlaneTimeADayAheadExpiresNothing() {
-        hear(NOW_MS + DAY_MS);
-        assertThat(clock.expirySeconds()).isEqualTo(NOW_MS / 1000);
+        receive(NOW_MS + DAY_MS);
+        assertThat(clock.ttlSeconds()).isEqualTo(NOW_MS / 1000);
     }
 
     @Test
     void expiresNothingBeforeFirstControlPlaneReport() {
-        hear(0);
-        assertThat(clock.expirySeconds()).isZero();
-        assertThat(new ClusterClock(() -> nanos, () -> wallMs, false).expirySeconds())
+        receive(0);
+        assertThat(clock.ttlSeconds()).isZero();
+        assertThat(new ClusterClock(() -> nanos, () -> wallMs, false).ttlSeconds())
                 .isEqualTo(NOW_MS / 1000);
     }
 
@@ -129,6 +129,6 @@ class ClusterClockTest {
     void restoredTimeBoundsExpiry() {
         clock.restore(NOW_MS - DAY_MS);
         pass(2_000);
-        assertThat(clock.expirySeconds()).isEqualTo((NOW_MS - DAY_MS) / 1000 + 2);
+        assertThat(clock.ttlSeconds()).isEqualTo((NOW_MS - DAY_MS) / 1000 + 2);
     }
 }

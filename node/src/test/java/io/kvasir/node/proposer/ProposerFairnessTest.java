@@ -11,7 +11,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.PartitionState;
-import io.kvasir.node.partition.command.TransactionAnswer;
+import io.kvasir.node.partition.command.TransactionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
@@ -158,7 +158,7 @@ class ProposerFairnessTest {
         commitNext();
         commitNext();
 
-        assertThat(second.resultNow().outcome()).isInstanceOf(TransactionAnswer.Accepted.class);
+        assertThat(second.resultNow().outcome()).isInstanceOf(TransactionResult.Accepted.class);
         assertThat(third).isNotDone();
         assertThat(waits).isEqualTo(2);
 
@@ -176,7 +176,7 @@ class ProposerFairnessTest {
 
         commitNext();
 
-        assertThat(below.resultNow().outcome()).isInstanceOf(TransactionAnswer.Accepted.class);
+        assertThat(below.resultNow().outcome()).isInstanceOf(TransactionResult.Accepted.class);
         assertThat(above).isNotDone();
     }
 
@@ -196,7 +196,7 @@ class ProposerFairnessTest {
         commitNext();
 
         assertThat(contenders)
-                .allMatch(each -> each.resultNow().outcome() instanceof TransactionAnswer.Refused);
+                .allMatch(each -> each.resultNow().outcome() instanceof TransactionResult.Rejected);
     }
 
     private CompletableFuture<StepReply> prepare(String name, int... items) {

@@ -20,7 +20,7 @@ class ConditionWaitersTest {
     }
 
     @Test
-    void eachIsToldOnceItIsSo() {
+    void notifiesEachWaiterOnce() {
         CompletableFuture<Boolean> first = atLeast(1, LONG);
         CompletableFuture<Boolean> second = atLeast(2, LONG);
 

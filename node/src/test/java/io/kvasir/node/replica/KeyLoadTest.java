@@ -47,7 +47,7 @@ class KeyLoadTest {
     }
 
     @Test
-    void fewKeysTellNothing() {
+    void fewKeysAreInconclusive() {
         KeyLoad.SplitAdvice advice = KeyLoad.splitAdvice(keys(KeyLoad.KEYS_MIN - 1, () -> 1));
         assertThat(advice.cut()).isEmpty();
         assertThat(advice.reason()).isEmpty();

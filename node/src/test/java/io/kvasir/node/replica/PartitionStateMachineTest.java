@@ -43,7 +43,7 @@ class PartitionStateMachineTest {
                     new Member(
                             new ReplicaId(new NodeId("n1"), new StorageId("000000000001")),
                             "host:1"));
-    private static final CopySource NO_COPIES =
+    private static final SnapshotSource NO_COPIES =
             (from, partition, atLeast, incoming) -> {
                 throw new IOException("nobody to copy from");
             };
@@ -52,7 +52,7 @@ class PartitionStateMachineTest {
                 throw new AssertionError(message, cause);
             };
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// Otherwise the node would hit the block and exit on every start.
     @Test
@@ -61,14 +61,14 @@ class PartitionStateMachineTest {
             PartitionStateMachine machine =
                     PartitionStateMachine.create(
                             stores.create(PARTITION),
-                            PartitionState.founded(PARTITION, Epoch.FIRST, KeyRange.ALL),
+                            PartitionState.asFormed(PARTITION, Epoch.FIRST, KeyRange.ALL),
                             NO_COPIES,
                             NO_FAULTS);
             Mutation lock =
                     new Mutation.Put(LockRecord.key(Bytes.utf8("n")), Bytes.utf8("the lock"));
             machine.apply(new LogPosition(2, 2), entry(machine, List.of(lock)));
             machine.flush().join();
-            damageTables();
+            corruptTables();
             List<Mutation> split =
                     Splits.split(
                             machine.state(),
@@ -89,12 +89,12 @@ class PartitionStateMachineTest {
     void publishesVisibleIndexBeforeWritingStore() {
         try (RocksNodeStore stores = open()) {
             AtomicReference<PartitionStateMachine> made = new AtomicReference<>();
-            List<Long> told = new ArrayList<>();
+            List<Long> reported = new ArrayList<>();
             PartitionStore real = stores.create(PARTITION);
             InvocationHandler watched =
                     (proxy, method, arguments) -> {
                         if (method.getName().equals("write") && made.get() != null) {
-                            told.add(made.get().visibleIndex());
+                            reported.add(made.get().visibleIndex());
                         }
                         return method.invoke(real, arguments);
                     };
@@ -107,7 +107,7 @@ class PartitionStateMachineTest {
             PartitionStateMachine machine =
                     PartitionStateMachine.create(
                             store,
-                            PartitionState.founded(PARTITION, Epoch.FIRST, KeyRange.ALL),
+                            PartitionState.asFormed(PARTITION, Epoch.FIRST, KeyRange.ALL),
                             NO_COPIES,
                             NO_FAULTS);
             made.set(machine);
@@ -115,7 +115,7 @@ class PartitionStateMachineTest {
             machine.apply(new LogPosition(2, 5), entry(machine, List.of(put)));
             machine.skip(new LogPosition(2, 6));
 
-            assertThat(told).containsExactly(5L, 6L);
+            assertThat(reported).containsExactly(5L, 6L);
         }
     }
 
@@ -129,7 +129,7 @@ class PartitionStateMachineTest {
             PartitionStateMachine machine =
                     PartitionStateMachine.create(
                             stores.create(PARTITION),
-                            PartitionState.founded(PARTITION, Epoch.FIRST, KeyRange.ALL),
+                            PartitionState.asFormed(PARTITION, Epoch.FIRST, KeyRange.ALL),
                             NO_COPIES,
                             NO_FAULTS);
             apply(machine, 2, Maintenance.dropKeyspace(machine.state(), before));
@@ -156,7 +156,7 @@ class PartitionStateMachineTest {
     }
 
     private RocksNodeStore open() {
-        return RocksNodeStore.open(folder, new RocksNodeStore.Config(16 << 20, 8 << 20, false));
+        return RocksNodeStore.open(directory, new RocksNodeStore.Config(16 << 20, 8 << 20, false));
     }
 
     private static Bytes entry(PartitionStateMachine machine, List<Mutation> mutations) {
@@ -165,8 +165,8 @@ class PartitionStateMachineTest {
     }
 
     /// Flips a bit in the first block of every table.
-    private void damageTables() throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private void corruptTables() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(each -> each.toString().endsWith(".sst")).toList()) {
                 try (RandomAccessFile table = new RandomAccessFile(file.toFile(), "rw")) {
                     table.seek(10);

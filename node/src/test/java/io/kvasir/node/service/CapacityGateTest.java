@@ -176,7 +176,7 @@ class CapacityGateTest {
         write(failed(ErrorCode.CONDITION_FAILED).setOldSizeBytes(2048).build(), LIMITED);
         write(failed(ErrorCode.TRANSACTION_CONFLICT).build(), LIMITED);
         write(failed(ErrorCode.THROTTLED).build(), LIMITED);
-        var moved = new RefusedException(ErrorCode.WRONG_PARTITION, "");
+        var moved = new RejectedException(ErrorCode.WRONG_PARTITION, "");
         assertThat(gate.write(writes(LIMITED), _ -> CompletableFuture.failedFuture(moved)))
                 .isCompletedExceptionally();
 
@@ -211,7 +211,7 @@ class CapacityGateTest {
         page(ReadAdmission.WHOLE_REQUEST, 1 << 20);
         advance(Duration.ofSeconds(30));
         assertThatThrownBy(() -> page(ReadAdmission.WHOLE_REQUEST, 0))
-                .isInstanceOf(RefusedException.class);
+                .isInstanceOf(RejectedException.class);
         advance(Duration.ofSeconds(1));
         page(ReadAdmission.WHOLE_REQUEST, 0);
         assertThat(metric("kvasir.table.consumed.units", "kind", "read")).isEqualTo(257);
@@ -254,7 +254,7 @@ class CapacityGateTest {
     void admittedTransactionIsNeverThrottledLater() {
         prepare("first", LIMITED, LIMITED);
         assertThatThrownBy(() -> prepare("second", FREE, LIMITED))
-                .isInstanceOf(RefusedException.class);
+                .isInstanceOf(RejectedException.class);
 
         prepare("first", LIMITED);
         TransactRequest.Builder resolve = TransactRequest.newBuilder();
@@ -347,7 +347,7 @@ class CapacityGateTest {
         assertThat(response.getPartialThrottles(0).getAdmitted()).isEqualTo(10);
         assertThat(metric("kvasir.table.consumed.units")).isEqualTo(20);
         assertThatThrownBy(() -> gate.read(request.build(), _ -> completedFuture(page)).join())
-                .isInstanceOf(RefusedException.class);
+                .isInstanceOf(RejectedException.class);
         assertThat(metric("kvasir.table.throttled")).isEqualTo(40);
     }
 

@@ -77,6 +77,6 @@ class DiskReadsTest {
     }
 
     private static StorageError error(CompletableFuture<?> read) {
-        return ((RefusedException) read.exceptionNow()).error();
+        return ((RejectedException) read.exceptionNow()).error();
     }
 }

@@ -56,7 +56,7 @@ class HotKeySamplingTest {
     }
 
     @Test
-    void reportsOnlyWhatTheModeAsksFor() {
+    void reportsOnlyWhatTheModeSelects() {
         setMode(TABLE.value(), ContributorInsights.INSIGHTS_DISABLED);
         get(ITEM, 5);
         assertThat(meters.reportHotKeys()).isEmpty();

@@ -26,13 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 class LocksTest {
     private static final int KEYS_EACH = 100;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// A truncated list would let a page be read as if later locks did not exist.
     @Test
     void returnsAllLocksOrRejectsRead() {
         var config = new RocksNodeStore.Config(16 << 20, 8 << 20, /* flushOnClose= */ false);
-        try (RocksNodeStore stores = RocksNodeStore.open(folder, config)) {
+        try (RocksNodeStore stores = RocksNodeStore.open(directory, config)) {
             PartitionStore store = stores.create(new PartitionId(1));
             lock(store, 0, 1_100);
             assertThat(Locks.within(store, List.of(KeyRange.ALL), Tier.DISK, 5).orElseThrow())
@@ -40,7 +40,7 @@ class LocksTest {
 
             lock(store, 1_100, Locks.LOCKS_OF_READ_MAX + KEYS_EACH);
             assertThatThrownBy(() -> Locks.within(store, List.of(KeyRange.ALL), Tier.DISK, 5))
-                    .isInstanceOf(RefusedException.class);
+                    .isInstanceOf(RejectedException.class);
         }
     }
 

@@ -37,7 +37,7 @@ class ReadAheadTest {
     /// A store that caches only the keys read before.
     private static final class SlowDisk implements StoreReader {
         final Set<Bytes> cached = ConcurrentHashMap.newKeySet();
-        final CountDownLatch answers = new CountDownLatch(1);
+        final CountDownLatch responses = new CountDownLatch(1);
         volatile boolean broken;
 
         @Override
@@ -46,7 +46,7 @@ class ReadAheadTest {
                 return cached.contains(key) ? Lookup.Absent.INSTANCE : Lookup.NotCached.INSTANCE;
             }
             try {
-                assertThat(answers.await(10, TimeUnit.SECONDS)).isTrue();
+                assertThat(responses.await(10, TimeUnit.SECONDS)).isTrue();
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
@@ -72,7 +72,7 @@ class ReadAheadTest {
     void loadsItemsIntoCache() {
         CompletableFuture<Boolean> loaded = ahead.load(disk, TWO, CALLER);
         assertThat(loaded).isNotDone();
-        disk.answers.countDown();
+        disk.responses.countDown();
         assertThat(loaded.join()).isTrue();
         assertThat(disk.cached).hasSize(2);
         assertThat(ahead.load(disk, TWO, CALLER))
@@ -83,7 +83,7 @@ class ReadAheadTest {
     @Test
     void leavesFailuresToTheRead() {
         disk.broken = true;
-        disk.answers.countDown();
+        disk.responses.countDown();
         assertThat(ahead.load(disk, TWO, CALLER).join()).isFalse();
     }
 }

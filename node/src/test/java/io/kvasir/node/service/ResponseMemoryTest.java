@@ -65,37 +65,37 @@ class ResponseMemoryTest {
     }
 
     private void assertFull() {
-        assertThatThrownBy(() -> unsent.room(new Caller()).take(LARGE))
+        assertThatThrownBy(() -> unsent.reservation(new Caller()).take(LARGE))
                 .isInstanceOfSatisfying(
-                        RefusedException.class,
-                        refused ->
-                                assertThat(refused.error().getCode())
+                        RejectedException.class,
+                        rejection ->
+                                assertThat(rejection.error().getCode())
                                         .isEqualTo(ErrorCode.THROTTLED.number()));
     }
 
     @Test
     void reservesMemoryUntilResponseIsSent() {
         Caller first = new Caller();
-        unsent.room(first).take(LARGE);
+        unsent.reservation(first).take(LARGE);
         assertFull();
-        unsent.room(new Caller()).take(1000);
+        unsent.reservation(new Caller()).take(1000);
 
         first.onClose.run();
 
-        unsent.room(new Caller()).take(LARGE);
+        unsent.reservation(new Caller()).take(LARGE);
         assertFull();
     }
 
     @Test
     void releasesMemoryOfCancelledCallOnce() {
         Caller gone = new Caller();
-        ResponseMemory.Room room = unsent.room(gone);
+        ResponseMemory.Reservation reservation = unsent.reservation(gone);
         gone.cancelled = true;
         gone.onCancel.run();
-        room.take(LARGE);
+        reservation.take(LARGE);
         gone.onClose.run();
 
-        unsent.room(new Caller()).take(LARGE);
+        unsent.reservation(new Caller()).take(LARGE);
         assertFull();
     }
 }

@@ -17,15 +17,15 @@ class WriteManyResponderTest {
     private static final String END = "end";
 
     /// The positions of each message, and then how the call ended.
-    private final List<Object> told = new ArrayList<>();
+    private final List<Object> reported = new ArrayList<>();
 
-    private final WriteManyResponder answers =
+    private final WriteManyResponder responses =
             new WriteManyResponder(
                     3,
                     new StreamObserver<>() {
                         @Override
                         public void onNext(WriteManyResponse message) {
-                            told.add(
+                            reported.add(
                                     message.getAnswersList().stream()
                                             .map(Answer::getPosition)
                                             .toList());
@@ -33,59 +33,59 @@ class WriteManyResponderTest {
 
                         @Override
                         public void onError(Throwable error) {
-                            told.add(error);
+                            reported.add(error);
                         }
 
                         @Override
                         public void onCompleted() {
-                            told.add(END);
+                            reported.add(END);
                         }
                     });
 
     @Test
     void batchesFinishedWritesWithoutWaitingForOthers() {
         Burst.run(() -> {
-            answer(2, 0);
-            answer(0, 0);
+            respond(2, 0);
+            respond(0, 0);
         });
-        assertThat(told).containsExactly(List.of(2, 0));
-        answer(1, 0);
-        assertThat(told).containsExactly(List.of(2, 0), List.of(1), END);
+        assertThat(reported).containsExactly(List.of(2, 0));
+        respond(1, 0);
+        assertThat(reported).containsExactly(List.of(2, 0), List.of(1), END);
     }
 
     @Test
     void addsNothingToLargeMessage() {
         Burst.run(() -> {
-            answer(0, WriteManyResponder.MESSAGE_BYTES);
-            answer(1, 0);
-            answer(2, 0);
+            respond(0, WriteManyResponder.MESSAGE_BYTES);
+            respond(1, 0);
+            respond(2, 0);
         });
-        assertThat(told).containsExactly(List.of(0), List.of(1, 2), END);
+        assertThat(reported).containsExactly(List.of(0), List.of(1, 2), END);
     }
 
     @Test
     void respondsToOtherWritesWhenOneFails() {
         Throwable fault = new IllegalStateException("fault");
         Burst.run(() -> {
-            answer(0, 0);
-            answers.to(1).onError(fault);
+            respond(0, 0);
+            responses.to(1).onError(fault);
         });
-        answer(2, 0);
-        assertThat(told).containsExactly(List.of(0), List.of(2), fault);
+        respond(2, 0);
+        assertThat(reported).containsExactly(List.of(0), List.of(2), fault);
     }
 
     @Test
     void noticeOfAWaitNeitherEndsTheCallNorFollowsItsEnd() {
-        answers.to(0).onNext(WriteManyResponder.WAITING);
-        answer(1, 0);
-        answer(2, 0);
-        answer(0, 0);
-        answers.to(1).onNext(WriteManyResponder.WAITING);
-        assertThat(told).containsExactly(List.of(0), List.of(1), List.of(2), List.of(0), END);
+        responses.to(0).onNext(WriteManyResponder.WAITING);
+        respond(1, 0);
+        respond(2, 0);
+        respond(0, 0);
+        responses.to(1).onNext(WriteManyResponder.WAITING);
+        assertThat(reported).containsExactly(List.of(0), List.of(1), List.of(2), List.of(0), END);
     }
 
-    private void answer(int position, int bytes) {
-        StreamObserver<WriteResponse> caller = answers.to(position);
+    private void respond(int position, int bytes) {
+        StreamObserver<WriteResponse> caller = responses.to(position);
         caller.onNext(
                 WriteResponse.newBuilder()
                         .addResults(

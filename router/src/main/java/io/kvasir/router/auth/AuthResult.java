@@ -5,7 +5,7 @@ public sealed interface AuthResult {
     /// @param accessKeyId as sent; verified only if credentials are configured
     record Authenticated(String accessKeyId) implements AuthResult {}
 
-    record Refused(Reason reason, String message) implements AuthResult {}
+    record Rejected(Reason reason, String message) implements AuthResult {}
 
     enum Reason {
         MISSING_TOKEN,

@@ -2,7 +2,7 @@ package io.kvasir.router.auth;
 
 import io.kvasir.router.auth.AuthResult.Authenticated;
 import io.kvasir.router.auth.AuthResult.Reason;
-import io.kvasir.router.auth.AuthResult.Refused;
+import io.kvasir.router.auth.AuthResult.Rejected;
 import io.kvasir.router.http.HttpRequest;
 import java.time.Clock;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ public final class Authenticator {
 
     public AuthResult authenticate(HttpRequest request) {
         return switch (SignedRequest.read(request)) {
-            case SignedRequest.Unreadable(Refused refused) -> refused;
+            case SignedRequest.Unreadable(Rejected rejected) -> rejected;
             case SignedRequest.Read(SignedRequest signed) ->
                     signatures.isEmpty()
                             ? new Authenticated(signed.accessKeyId())
@@ -64,7 +64,7 @@ public final class Authenticator {
         return scope.length > 2 ? scope[2] : "";
     }
 
-    static Refused refused(Reason reason, String message) {
-        return new Refused(reason, message);
+    static Rejected rejected(Reason reason, String message) {
+        return new Rejected(reason, message);
     }
 }

@@ -1,6 +1,6 @@
 package io.kvasir.router.auth;
 
-import static io.kvasir.router.auth.Authenticator.refused;
+import static io.kvasir.router.auth.Authenticator.rejected;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.router.auth.AuthResult.Authenticated;
@@ -63,7 +63,7 @@ final class SignatureV4 {
     AuthResult verify(HttpRequest request, SignedRequest signed, Instant now) {
         @Nullable Instant date = parsed(signed.date());
         if (date == null) {
-            return refused(
+            return rejected(
                     Reason.INCOMPLETE_SIGNATURE,
                     "Date must be in ISO-8601 'basic format'. Got '"
                             + signed.date()
@@ -77,18 +77,18 @@ final class SignatureV4 {
         for (String name : signed.signedHeaders().split(";", -1)) {
             if (!names.add(name.toLowerCase(Locale.ROOT))) {
                 // Each repetition would hash the header again, however long it is.
-                return refused(
+                return rejected(
                         Reason.INVALID_SIGNATURE, "A header is named twice in 'SignedHeaders'.");
             }
         }
         // HTTP/2 clients sign either of the two.
         if (!names.contains("host") && !names.contains(":authority")) {
-            return refused(
+            return rejected(
                     Reason.INVALID_SIGNATURE,
                     "'Host' must be a 'SignedHeader' in the AWS Authorization.");
         }
         if (!signed.algorithm().equals(ALGORITHM)) {
-            return refused(
+            return rejected(
                     Reason.INCOMPLETE_SIGNATURE,
                     "Unsupported AWS 'algorithm': '"
                             + signed.algorithm()
@@ -103,7 +103,7 @@ final class SignatureV4 {
             @Nullable Long seconds = wholeNumber(signed.expiresSeconds());
             if (seconds == null || seconds < 0 || seconds > EXPIRES_MAX.toSeconds()) {
                 return Optional.of(
-                        refused(
+                        rejected(
                                 Reason.INCOMPLETE_SIGNATURE,
                                 "X-Amz-Expires must be a number from 0 to "
                                         + EXPIRES_MAX.toSeconds()
@@ -115,7 +115,7 @@ final class SignatureV4 {
         }
         if (date.isBefore(now.minus(valid))) {
             return Optional.of(
-                    refused(
+                    rejected(
                             Reason.INVALID_SIGNATURE,
                             "Signature expired: "
                                     + signed.date()
@@ -129,7 +129,7 @@ final class SignatureV4 {
         }
         if (date.isAfter(now.plus(CLOCK_SKEW_MAX))) {
             return Optional.of(
-                    refused(
+                    rejected(
                             Reason.INVALID_SIGNATURE,
                             "Signature not yet current: "
                                     + signed.date()
@@ -145,7 +145,7 @@ final class SignatureV4 {
     private AuthResult verifyCredential(HttpRequest request, SignedRequest signed) {
         String[] parts = withoutSlashesAtEnd(signed.credential()).split("/", -1);
         if (parts.length != 5) {
-            return refused(
+            return rejected(
                     Reason.INCOMPLETE_SIGNATURE,
                     "Credential must have exactly 5 slash-delimited elements, e.g."
                             + " keyid/date/region/service/term, got '"
@@ -181,11 +181,11 @@ final class SignatureV4 {
                     .append("'.");
         }
         if (!faults.isEmpty()) {
-            return refused(Reason.INVALID_SIGNATURE, faults.toString().strip());
+            return rejected(Reason.INVALID_SIGNATURE, faults.toString().strip());
         }
         @Nullable String secret = secrets.apply(parts[0]);
         if (secret == null) {
-            return refused(
+            return rejected(
                     Reason.UNKNOWN_CLIENT,
                     "The security token included in the request is invalid.");
         }
@@ -215,7 +215,7 @@ final class SignatureV4 {
         if (MessageDigest.isEqual(expected, signed.signature().getBytes(StandardCharsets.UTF_8))) {
             return new Authenticated(scope.accessKeyId());
         }
-        return refused(
+        return rejected(
                 Reason.INVALID_SIGNATURE,
                 "The request signature we calculated does not match the signature you provided."
                         + " Check your AWS Secret Access Key and signing method. Consult the"

@@ -1,9 +1,9 @@
 package io.kvasir.router.auth;
 
-import static io.kvasir.router.auth.Authenticator.refused;
+import static io.kvasir.router.auth.Authenticator.rejected;
 
 import io.kvasir.router.auth.AuthResult.Reason;
-import io.kvasir.router.auth.AuthResult.Refused;
+import io.kvasir.router.auth.AuthResult.Rejected;
 import io.kvasir.router.http.HttpRequest;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ record SignedRequest(
 
     record Read(SignedRequest signed) implements Result {}
 
-    record Unreadable(Refused refused) implements Result {}
+    record Unreadable(Rejected rejected) implements Result {}
 
     static Result read(HttpRequest request) {
         @Nullable String header = request.header("authorization");
@@ -139,6 +139,6 @@ record SignedRequest(
     }
 
     private static Unreadable unreadable(Reason reason, String message) {
-        return new Unreadable(refused(reason, message));
+        return new Unreadable(rejected(reason, message));
     }
 }

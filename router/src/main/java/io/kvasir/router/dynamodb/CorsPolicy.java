@@ -62,8 +62,11 @@ final class CorsPolicy {
     }
 
     private static void repeat(
-            HttpRequest request, String asked, SequencedMap<String, String> headers, String name) {
-        @Nullable String value = request.header(asked);
+            HttpRequest request,
+            String requested,
+            SequencedMap<String, String> headers,
+            String name) {
+        @Nullable String value = request.header(requested);
         if (value != null) {
             headers.put(name, value);
         }

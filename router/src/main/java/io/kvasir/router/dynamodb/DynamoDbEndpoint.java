@@ -157,26 +157,26 @@ public final class DynamoDbEndpoint implements HttpHandler {
             return done(
                     reply(403, "text/plain", ORIGIN_FORBIDDEN.getBytes(StandardCharsets.UTF_8)));
         }
-        return answered(request, operation, known ? mediaType : JSON);
+        return responded(request, operation, known ? mediaType : JSON);
     }
 
     private static CompletableFuture<HttpReply> done(HttpReply reply) {
         return CompletableFuture.completedFuture(reply);
     }
 
-    private CompletableFuture<HttpReply> answered(
+    private CompletableFuture<HttpReply> responded(
             HttpRequest request, @Nullable Operation operation, String replyType) {
         long start = System.nanoTime();
         CacheAge cacheAge = new CacheAge();
-        CompletableFuture<HttpReply> answer;
+        CompletableFuture<HttpReply> response;
         try {
-            answer =
+            response =
                     admitted(request, operation, cacheAge)
                             .thenApply(body -> success(operation, replyType, body));
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        return answer.handle((success, thrown) -> {
+        return response.handle((success, thrown) -> {
             @Nullable DynamoDbError error = thrown == null ? null : error(request, thrown);
             requests.ended(
                     operation == null ? "" : operation.name(),
@@ -252,35 +252,35 @@ public final class DynamoDbEndpoint implements HttpHandler {
         } catch (RequestFailedException e) {
             throw ErrorMapping.exception(e.failure());
         }
-        CompletableFuture<byte[]> answer;
+        CompletableFuture<byte[]> response;
         try {
-            answer = answer(request, operation, cacheAge);
+            response = respond(request, operation, cacheAge);
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        return answer.whenComplete((body, thrown) -> limit.leave());
+        return response.whenComplete((body, thrown) -> limit.leave());
     }
 
-    private CompletableFuture<byte[]> answer(
+    private CompletableFuture<byte[]> respond(
             HttpRequest request, @Nullable Operation operation, CacheAge cacheAge) {
         String principal = operation == null ? "" : principal(request, operation);
         BodyDecompressor.Plain body = plain(request);
-        CompletableFuture<byte[]> answer;
+        CompletableFuture<byte[]> response;
         try {
-            answer = answer(request, body.body(), operation, principal, cacheAge);
+            response = respond(request, body.body(), operation, principal, cacheAge);
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
         return body.takenBytes() == 0
-                ? answer
-                : answer.whenComplete((_, _) -> decompressor.giveBack(body));
+                ? response
+                : response.whenComplete((_, _) -> decompressor.giveBack(body));
     }
 
     /// Returns the access key id that signed the request.
     private String principal(HttpRequest request, Operation operation) {
         return switch (authenticator.authenticate(request)) {
             case AuthResult.Authenticated(String accessKeyId) -> accessKeyId;
-            case AuthResult.Refused(AuthResult.Reason reason, String message) -> {
+            case AuthResult.Rejected(AuthResult.Reason reason, String message) -> {
                 access.ifPresent(control ->
                         control.auditRejection(
                                 origin(request, operation), type(reason).exceptionName()));
@@ -300,7 +300,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
         };
     }
 
-    private CompletableFuture<byte[]> answer(
+    private CompletableFuture<byte[]> respond(
             HttpRequest request,
             Bytes body,
             @Nullable Operation operation,

@@ -94,7 +94,7 @@ public final class ErrorStatusAdapter {
     private static final class Requests<Q> extends ServerCall.Listener<Incoming<Q>> {
         private final ServerCall<Q, ?> call;
         private final ServerCall.Listener<Q> next;
-        private boolean refused;
+        private boolean rejected;
 
         Requests(ServerCall<Q, ?> call, ServerCall.Listener<Q> next) {
             this.call = call;
@@ -103,13 +103,13 @@ public final class ErrorStatusAdapter {
 
         @Override
         public void onMessage(Incoming<Q> message) {
-            if (refused) {
+            if (rejected) {
                 return;
             }
             switch (message) {
                 case Incoming.Read<Q>(Q request) -> next.onMessage(request);
                 case Incoming.Unreadable<Q> unreadable -> {
-                    refused = true;
+                    rejected = true;
                     StatusRuntimeException status = Errors.toStatus(unreadable.failure());
                     call.close(status.getStatus(), Objects.requireNonNull(status.getTrailers()));
                     // The service sees this as a cancellation by the client.
@@ -120,28 +120,28 @@ public final class ErrorStatusAdapter {
 
         @Override
         public void onHalfClose() {
-            if (!refused) {
+            if (!rejected) {
                 next.onHalfClose();
             }
         }
 
         @Override
         public void onCancel() {
-            if (!refused) {
+            if (!rejected) {
                 next.onCancel();
             }
         }
 
         @Override
         public void onComplete() {
-            if (!refused) {
+            if (!rejected) {
                 next.onComplete();
             }
         }
 
         @Override
         public void onReady() {
-            if (!refused) {
+            if (!rejected) {
                 next.onReady();
             }
         }

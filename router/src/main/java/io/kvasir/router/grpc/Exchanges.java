@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// sent in completion order, batched into messages. It runs on the event loop and never blocks.
 final class Exchanges {
     /// The limit of requests in flight per call. Above it, reading from the call pauses.
-    private static final int UNANSWERED_MAX = 4096;
+    private static final int IN_FLIGHT_MAX = 4096;
 
     /// The size limit of a message that carries several responses.
     private static final int REPLIES_BYTES_MAX = 1 << 20;
@@ -74,7 +74,7 @@ final class Exchanges {
         private final long begunNanos = nanoTime.getAsLong();
 
         /// Requests received whose responses are not written yet.
-        private int unanswered;
+        private int pending;
 
         /// Whether reading from the client is paused.
         private boolean paused;
@@ -102,8 +102,8 @@ final class Exchanges {
         public void onNext(RawExchangeRequests requests) {
             boolean more;
             synchronized (this) {
-                unanswered += requests.getRequestsCount();
-                paused = unanswered > UNANSWERED_MAX;
+                pending += requests.getRequestsCount();
+                paused = pending > IN_FLIGHT_MAX;
                 more = !paused;
             }
             if (more) {
@@ -268,7 +268,7 @@ final class Exchanges {
         /// before the call returns.
         private void resumeReading() {
             synchronized (this) {
-                if (!paused || unanswered > UNANSWERED_MAX / 2) {
+                if (!paused || pending > IN_FLIGHT_MAX / 2) {
                     return;
                 }
                 paused = false;
@@ -289,7 +289,7 @@ final class Exchanges {
             boolean some = !done.isEmpty() || closing;
             if (ended || !some || !call.isReady()) {
                 writing = false;
-                if (!ended && !some && halfClosed && unanswered == 0) {
+                if (!ended && !some && halfClosed && pending == 0) {
                     end();
                     call.onCompleted();
                 }
@@ -305,7 +305,7 @@ final class Exchanges {
                 replies.addReplies(done.remove().reply());
                 next.memory().release();
             }
-            unanswered -= replies.getRepliesCount();
+            pending -= replies.getRepliesCount();
             checkAge();
             replies.setClosing(closing);
             closing = false;

@@ -87,7 +87,7 @@ public final class BodyDecompressor {
     private Result decompress(InputStream body, int compressedBytes) throws IOException {
         ByteArrayOutputStream plain = new ByteArrayOutputStream(PIECE_BYTES);
         byte[] piece = new byte[PIECE_BYTES];
-        long room = compressedBytes;
+        long headroom = compressedBytes;
         long taken = 0;
         boolean done = false;
         try (body) {
@@ -96,13 +96,15 @@ public final class BodyDecompressor {
                 if (bytes > bodyBytesMax) {
                     return new TooLong(bodyBytesMax);
                 }
-                if (MemoryLimit.isLarge(bytes) && bytes > room) {
-                    long more = Math.min(Math.max(TAKEN_FIRST_BYTES, room), bodyBytesMax - room);
+                if (MemoryLimit.isLarge(bytes) && bytes > headroom) {
+                    long more =
+                            Math.min(
+                                    Math.max(TAKEN_FIRST_BYTES, headroom), bodyBytesMax - headroom);
                     if (!memory.take(more)) {
                         return new NoMemory();
                     }
                     taken += MemoryLimit.isLarge(more) ? more : 0;
-                    room += more;
+                    headroom += more;
                 }
                 plain.write(piece, 0, read);
             }

@@ -118,13 +118,13 @@ final class BodyMemoryHandler extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext on, Object message, ChannelPromise promise) {
-        if (isAnswer(message) && !taken.isEmpty()) {
+        if (isResponse(message) && !taken.isEmpty()) {
             memory.giveBack(taken.remove());
         }
         var _ = on.write(message, promise);
     }
 
-    private static boolean isAnswer(Object message) {
+    private static boolean isResponse(Object message) {
         return message instanceof Http1Reply
                 || (message instanceof HttpResponse response
                         && response.status().codeClass() != HttpStatusClass.INFORMATIONAL);
@@ -136,10 +136,10 @@ final class BodyMemoryHandler extends ChannelDuplexHandler {
         deferred.forEach(ReferenceCountUtil::release);
         deferred.clear();
         @Nullable Long first = taken.poll();
-        @Nullable CompletableFuture<HttpReply> answering =
-                on.channel().attr(HttpConnection.ANSWERING).get();
-        if (first != null && answering != null) {
-            var _ = answering.whenComplete((_, _) -> memory.giveBack(first));
+        @Nullable CompletableFuture<HttpReply> responding =
+                on.channel().attr(HttpConnection.RESPONDING).get();
+        if (first != null && responding != null) {
+            var _ = responding.whenComplete((_, _) -> memory.giveBack(first));
         } else if (first != null) {
             memory.giveBack(first);
         }

@@ -15,7 +15,7 @@ import io.netty.handler.codec.http.HttpVersion;
 /// responses, because clients match responses to requests by order.
 final class ExpectContinueHandler extends ChannelDuplexHandler {
     private final int bodyBytesMax;
-    private int unanswered;
+    private int pending;
 
     /// Whether the latest request awaits 100 Continue and has not started sending its body.
     private boolean expectsContinue;
@@ -27,7 +27,7 @@ final class ExpectContinueHandler extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext on, Object message) {
         if (message instanceof HttpRequest request) {
-            unanswered++;
+            pending++;
             // An oversized body is rejected instead.
             expectsContinue =
                     request.decoderResult().isSuccess()
@@ -44,13 +44,13 @@ final class ExpectContinueHandler extends ChannelDuplexHandler {
     public void write(ChannelHandlerContext on, Object message, ChannelPromise promise) {
         var _ = on.write(message, promise);
         if (message instanceof Http1Reply) {
-            unanswered--;
+            pending--;
             sendContinueIfDue(on);
         }
     }
 
     private void sendContinueIfDue(ChannelHandlerContext on) {
-        if (expectsContinue && unanswered == 1) {
+        if (expectsContinue && pending == 1) {
             expectsContinue = false;
             var _ =
                     on.writeAndFlush(

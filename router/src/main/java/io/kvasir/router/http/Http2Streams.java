@@ -89,7 +89,7 @@ final class Http2Streams extends Http2ConnectionHandler {
         this.unsent = unsent;
     }
 
-    static Http2Streams answering(
+    static Http2Streams responding(
             HttpHandler handler,
             int bodyBytesMax,
             MemoryLimit memory,
@@ -308,10 +308,10 @@ final class Http2Streams extends Http2ConnectionHandler {
                 // Trailers are ignored, but they complete a body that was not rejected.
                 @Nullable PartialRequest request = end(stream);
                 if (request != null) {
-                    answer(on, stream, request, Bytes.ofOwned(request.body().toByteArray()));
+                    respond(on, stream, request, Bytes.ofOwned(request.body().toByteArray()));
                 }
             } else if (ends) {
-                var _ = Http2Streams.this.answer(on, id, headers, Bytes.EMPTY);
+                var _ = Http2Streams.this.respond(on, id, headers, Bytes.EMPTY);
             } else {
                 begin(on, stream, headers);
                 if (headers.contains(HttpHeaderNames.EXPECT, HttpHeaderValues.CONTINUE, true)) {
@@ -329,12 +329,12 @@ final class Http2Streams extends Http2ConnectionHandler {
             }
             long declared = request.headers().getLong(HttpHeaderNames.CONTENT_LENGTH, bodyBytesMax);
             long bytes = Math.min(declared, bodyBytesMax);
-            boolean room = memory.take(bytes);
-            if (room) {
+            boolean hasCapacity = memory.take(bytes);
+            if (hasCapacity) {
                 stream.setProperty(taken, bytes);
                 unfinishedBytes -= request.body().size();
             }
-            return room;
+            return hasCapacity;
         }
 
         @Override
@@ -368,7 +368,7 @@ final class Http2Streams extends Http2ConnectionHandler {
                     append(data, body);
                     whole = Bytes.ofOwned(body.toByteArray());
                 }
-                answer(on, stream, request, whole);
+                respond(on, stream, request, whole);
             }
             return consumed;
         }
@@ -383,10 +383,10 @@ final class Http2Streams extends Http2ConnectionHandler {
 
         /// The body's memory stays reserved until the request completes, even if the client
         /// cancels.
-        private void answer(
+        private void respond(
                 ChannelHandlerContext on, Http2Stream stream, PartialRequest request, Bytes body) {
             CompletableFuture<HttpReply> reply =
-                    Http2Streams.this.answer(on, stream.id(), request.headers(), body);
+                    Http2Streams.this.respond(on, stream.id(), request.headers(), body);
             @Nullable Long bytes = stream.removeProperty(taken);
             if (bytes != null) {
                 var _ = reply.whenComplete((_, _) -> memory.giveBack(bytes));
@@ -402,7 +402,7 @@ final class Http2Streams extends Http2ConnectionHandler {
         }
     }
 
-    private CompletableFuture<HttpReply> answer(
+    private CompletableFuture<HttpReply> respond(
             ChannelHandlerContext on, int id, Http2Headers headers, Bytes body) {
         HttpRequest request = request(headers, body, Peer.of(on.channel()));
         boolean hasBody = request.wantsBody();
@@ -410,9 +410,9 @@ final class Http2Streams extends Http2ConnectionHandler {
         var _ =
                 made.whenComplete((reply, fault) -> {
                     if (on.executor().inEventLoop()) {
-                        answer(on, id, hasBody, reply, fault);
+                        respond(on, id, hasBody, reply, fault);
                     } else {
-                        on.executor().execute(() -> answer(on, id, hasBody, reply, fault));
+                        on.executor().execute(() -> respond(on, id, hasBody, reply, fault));
                     }
                 });
         return made;
@@ -443,7 +443,7 @@ final class Http2Streams extends Http2ConnectionHandler {
         return HttpRequest.of(method, path, headers, body, peer);
     }
 
-    private void answer(
+    private void respond(
             ChannelHandlerContext on,
             int id,
             boolean hasBody,

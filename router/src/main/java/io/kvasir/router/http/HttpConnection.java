@@ -48,7 +48,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /// The response in progress, if any. Processing continues after the client disconnects.
-    static final AttributeKey<CompletableFuture<HttpReply>> ANSWERING =
+    static final AttributeKey<CompletableFuture<HttpReply>> RESPONDING =
             AttributeKey.valueOf(HttpConnection.class, "answering");
 
     private final HttpHandler handler;
@@ -58,7 +58,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /// Pipelined requests. Reading pauses while there are any.
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-    private boolean answering;
+    private boolean responding;
     private boolean ending;
 
     HttpConnection(HttpHandler handler, int bodyBytesMax, UnsentResponses unsent) {
@@ -71,7 +71,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     protected void channelRead0(ChannelHandlerContext on, FullHttpRequest request) {
         if (request.decoderResult().isFailure()) {
             int status = status(request.decoderResult().cause());
-            refuse(on, new HttpReply(status, new LinkedHashMap<>(), Bytes.EMPTY));
+            reject(on, new HttpReply(status, new LinkedHashMap<>(), Bytes.EMPTY));
             return;
         }
         boolean isProper =
@@ -98,12 +98,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /// Closes the connection, because the start of the next request cannot be found. Sends no
     /// response while an earlier request is in flight: the client would attribute it to that
     /// request.
-    private void refuse(ChannelHandlerContext on, HttpReply reply) {
-        if (answering) {
+    private void reject(ChannelHandlerContext on, HttpReply reply) {
+        if (responding) {
             var _ = on.close();
             return;
         }
-        answering = true;
+        responding = true;
         on.writeAndFlush(new Http1Reply(reply, false, true))
                 .addListener(ChannelFutureListener.CLOSE);
     }
@@ -129,43 +129,43 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private void next(ChannelHandlerContext on) {
-        if (answering || waiting.isEmpty()) {
+        if (responding || waiting.isEmpty()) {
             return;
         }
         Waiting next = waiting.remove();
-        answering = true;
+        responding = true;
         CompletableFuture<HttpReply> reply =
                 next.isProper()
                         ? Replies.to(next.request(), handler)
                         : CompletableFuture.completedFuture(NO_HOST);
-        on.channel().attr(ANSWERING).set(reply);
+        on.channel().attr(RESPONDING).set(reply);
         var _ =
                 reply.whenComplete((done, fault) -> {
                     if (on.executor().inEventLoop()) {
-                        answer(on, next, done, fault);
+                        respond(on, next, done, fault);
                     } else {
-                        on.executor().execute(() -> answer(on, next, done, fault));
+                        on.executor().execute(() -> respond(on, next, done, fault));
                     }
                 });
     }
 
-    private void answer(
+    private void respond(
             ChannelHandlerContext on,
-            Waiting answered,
+            Waiting responded,
             @Nullable HttpReply reply,
             @Nullable Throwable fault) {
-        on.channel().attr(ANSWERING).set(null);
+        on.channel().attr(RESPONDING).set(null);
         if (reply == null) {
             LOG.error("a request failed", fault);
             var _ = on.close();
             return;
         }
-        boolean keepsAlive = answered.keepsAlive() && !ending;
+        boolean keepsAlive = responded.keepsAlive() && !ending;
         UnsentResponses.Reservation memory = Replies.reserve(reply, on.channel(), unsent);
-        on.writeAndFlush(new Http1Reply(reply, keepsAlive, answered.request().wantsBody()))
+        on.writeAndFlush(new Http1Reply(reply, keepsAlive, responded.request().wantsBody()))
                 .addListener(written -> {
                     memory.release();
-                    answering = false;
+                    responding = false;
                     if (!keepsAlive || !written.isSuccess()) {
                         var _ = on.close();
                         return;
@@ -182,10 +182,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             // reading.
             var _ = on.close();
         } else if (event == Event.BODY_TOO_LONG) {
-            refuse(on, handler.rejectTooLong(bodyBytesMax));
+            reject(on, handler.rejectTooLong(bodyBytesMax));
         } else if (event == Event.SERVER_CLOSES) {
             ending = true;
-            if (!answering) {
+            if (!responding) {
                 var _ = on.close();
             }
         } else {

@@ -93,7 +93,7 @@ public final class NettyHttpServer implements HttpServer {
                                 http2 ->
                                         http2.addLast(
                                                 new WriteCoalescer(),
-                                                Http2Streams.answering(
+                                                Http2Streams.responding(
                                                         handler,
                                                         bodyBytesMax,
                                                         memory,

@@ -27,7 +27,7 @@ public final class RouterMetrics implements RoutingEvents {
 
     private record RequestKey(String api, String operation, String outcome) {}
 
-    private record AttemptKey(NodeId node, String method, boolean answered) {}
+    private record AttemptKey(NodeId node, String method, boolean responded) {}
 
     private static final Duration LATENCY_MIN = Duration.ofNanos(100_000);
     private static final Duration LATENCY_MAX = Duration.ofSeconds(30);
@@ -106,17 +106,17 @@ public final class RouterMetrics implements RoutingEvents {
     }
 
     @Override
-    public void attempted(NodeId node, String method, long nanos, boolean answered) {
+    public void attempted(NodeId node, String method, long nanos, boolean responded) {
         if (attempts.size() > SERIES_MAX) {
             return;
         }
         attempts.computeIfAbsent(
-                        new AttemptKey(node, method, answered),
+                        new AttemptKey(node, method, responded),
                         key ->
                                 histogram("kvasir.storage.calls", "Calls to storage nodes")
                                         .tag("node", node.value())
                                         .tag("method", method)
-                                        .tag("answered", Boolean.toString(answered))
+                                        .tag("answered", Boolean.toString(responded))
                                         .register(registry))
                 .record(nanos, TimeUnit.NANOSECONDS);
     }

@@ -92,7 +92,7 @@ final class TableRequests {
                         && failed.code() == ErrorCode.THROTTLED;
         for (TableName name : names) {
             TableSeries table = tables.get(name);
-            if (table == null && hasRoomFor(name)) {
+            if (table == null && hasCapacityFor(name)) {
                 table = register(name);
             }
             if (table != null) {
@@ -126,13 +126,13 @@ final class TableRequests {
                 .register(registry);
     }
 
-    private boolean hasRoomFor(TableName name) {
+    private boolean hasCapacityFor(TableName name) {
         return tables.size() < TABLES_MAX && exists.test(name);
     }
 
     /// Checks again under the lock, so that no series outlives `retain`.
     private synchronized @Nullable TableSeries register(TableName name) {
-        return hasRoomFor(name)
+        return hasCapacityFor(name)
                 ? tables.computeIfAbsent(
                         name,
                         _ ->

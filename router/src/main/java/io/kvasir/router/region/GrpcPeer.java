@@ -127,7 +127,7 @@ final class GrpcPeer implements Peer, AutoCloseable {
             CallResult<R> result =
                     DataPlane.await(
                             UnaryCall.send(channels.get(router), method, request, deadline));
-            if (result instanceof CallResult.Answered<R>(R reply)) {
+            if (result instanceof CallResult.Responded<R>(R reply)) {
                 return reply;
             }
             CallResult.Failed<R> failed = (CallResult.Failed<R>) result;

@@ -37,7 +37,7 @@ final class RegionsFile {
                         .distinct()
                         .map(name -> entry(file, settings, name))
                         .toList();
-        settings.refuseUnknown();
+        settings.rejectUnknown();
         return entries;
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.model.Bytes;
 import io.kvasir.router.auth.AuthResult.Authenticated;
 import io.kvasir.router.auth.AuthResult.Reason;
-import io.kvasir.router.auth.AuthResult.Refused;
+import io.kvasir.router.auth.AuthResult.Rejected;
 import io.kvasir.router.http.HttpRequest;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -62,8 +62,9 @@ class AuthenticatorTest {
                 .isEqualTo(new Authenticated("AKID"));
         assertThat(verifyingAt(SIGNED_AT.plusSeconds(3601)).authenticate(request))
                 .isInstanceOfSatisfying(
-                        Refused.class,
-                        refused -> assertThat(refused.message()).startsWith("Signature expired: "));
+                        Rejected.class,
+                        rejected ->
+                                assertThat(rejected.message()).startsWith("Signature expired: "));
     }
 
     @Test
@@ -72,10 +73,10 @@ class AuthenticatorTest {
 
         assertThat(VERIFYING.authenticate(request))
                 .isInstanceOfSatisfying(
-                        Refused.class,
-                        refused -> {
-                            assertThat(refused.reason()).isEqualTo(Reason.INVALID_SIGNATURE);
-                            assertThat(refused.message())
+                        Rejected.class,
+                        rejected -> {
+                            assertThat(rejected.reason()).isEqualTo(Reason.INVALID_SIGNATURE);
+                            assertThat(rejected.message())
                                     .startsWith(
                                             "The request signature we calculated does not match"
                                                     + " the signature you provided.");
@@ -93,7 +94,7 @@ class AuthenticatorTest {
                         request.headers(),
                         Bytes.utf8("{}"));
 
-        assertThat(VERIFYING.authenticate(changed)).isInstanceOf(Refused.class);
+        assertThat(VERIFYING.authenticate(changed)).isInstanceOf(Rejected.class);
     }
 
     @Test
@@ -102,7 +103,7 @@ class AuthenticatorTest {
 
         assertThat(VERIFYING.authenticate(request))
                 .isEqualTo(
-                        new Refused(
+                        new Rejected(
                                 Reason.UNKNOWN_CLIENT,
                                 "The security token included in the request is invalid."));
     }
@@ -112,7 +113,7 @@ class AuthenticatorTest {
     void rejectsDuplicateSignedHeader() {
         assertThat(VERIFYING.authenticate(wronglySigned("host;x;X")))
                 .isEqualTo(
-                        new Refused(
+                        new Rejected(
                                 Reason.INVALID_SIGNATURE,
                                 "A header is named twice in 'SignedHeaders'."));
     }
@@ -123,15 +124,15 @@ class AuthenticatorTest {
         for (String signed : List.of("host;x", ":authority;x")) {
             assertThat(VERIFYING.authenticate(wronglySigned(signed)))
                     .isInstanceOfSatisfying(
-                            Refused.class,
-                            refused ->
-                                    assertThat(refused.message())
+                            Rejected.class,
+                            rejected ->
+                                    assertThat(rejected.message())
                                             .startsWith("The request signature"));
         }
         assertThat(VERIFYING.authenticate(wronglySigned("x")))
                 .isInstanceOfSatisfying(
-                        Refused.class,
-                        refused -> assertThat(refused.message()).startsWith("'Host' must be"));
+                        Rejected.class,
+                        rejected -> assertThat(rejected.message()).startsWith("'Host' must be"));
     }
 
     private static HttpRequest wronglySigned(String headers) {
@@ -158,13 +159,13 @@ class AuthenticatorTest {
                 .isInstanceOf(Authenticated.class);
         assertThat(verifyingAt(SIGNED_AT.plus(fifteen).plusSeconds(1)).authenticate(request))
                 .isEqualTo(
-                        new Refused(
+                        new Rejected(
                                 Reason.INVALID_SIGNATURE,
                                 "Signature expired: 20260304T050607Z is now earlier than"
                                         + " 20260304T050608Z (20260304T052108Z - 15 min.)"));
         assertThat(verifyingAt(SIGNED_AT.minus(fifteen).minusSeconds(1)).authenticate(request))
                 .isEqualTo(
-                        new Refused(
+                        new Rejected(
                                 Reason.INVALID_SIGNATURE,
                                 "Signature not yet current: 20260304T050607Z is still later than"
                                         + " 20260304T050606Z (20260304T045106Z + 15 min.)"));
@@ -193,7 +194,7 @@ class AuthenticatorTest {
     void reportsMissingOrIncompleteHeader() {
         assertThat(VERIFYING.authenticate(plain(Map.of())))
                 .isEqualTo(
-                        new Refused(
+                        new Rejected(
                                 Reason.MISSING_TOKEN, "Request is missing Authentication Token"));
         assertThat(
                         VERIFYING.authenticate(
@@ -204,7 +205,7 @@ class AuthenticatorTest {
                                                 "date",
                                                 "a"))))
                 .isEqualTo(
-                        new Refused(
+                        new Rejected(
                                 Reason.INCOMPLETE_SIGNATURE,
                                 "Authorization header requires 'SignedHeaders' parameter."
                                         + " Authorization=AWS4- Signature=b,Credential=a"));

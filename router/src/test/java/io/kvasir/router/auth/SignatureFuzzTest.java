@@ -60,6 +60,6 @@ class SignatureFuzzTest {
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> headers.put(pair[0].toLowerCase(Locale.ROOT), pair[1]));
         HttpRequest request = new HttpRequest("POST", lines[0], lines[1], headers, Bytes.EMPTY);
-        assertThat(AUTHENTICATOR.authenticate(request)).isInstanceOf(AuthResult.Refused.class);
+        assertThat(AUTHENTICATOR.authenticate(request)).isInstanceOf(AuthResult.Rejected.class);
     }
 }

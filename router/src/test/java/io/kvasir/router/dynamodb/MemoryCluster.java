@@ -27,7 +27,6 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.ChangeStream;
-import io.kvasir.model.table.ExpiryStatus;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.IndexChange;
 import io.kvasir.model.table.ItemKeys;
@@ -38,6 +37,7 @@ import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.TableUnits;
+import io.kvasir.model.table.TtlStatus;
 import io.kvasir.model.table.managed.StrongReplica;
 import io.kvasir.proto.ExpressionCache;
 import io.kvasir.routing.Caller;
@@ -129,7 +129,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
         nextFailure = Optional.of(failure);
     }
 
-    private synchronized <T> CompletableFuture<T> answer(Supplier<T> request) {
+    private synchronized <T> CompletableFuture<T> respond(Supplier<T> request) {
         try {
             return CompletableFuture.completedFuture(request.get());
         } catch (InvalidArgumentException e) {
@@ -174,7 +174,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<GetReply> get(GetItem request, Caller by) {
-        return answer(() -> {
+        return respond(() -> {
             caller = by;
             Table table = table(request.table());
             Substitutions placeholders = placeholders(request.substitutions());
@@ -191,7 +191,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<WriteReply> put(PutItem request, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             Table table = table(request.table());
             Item item = request.item().item();
             ItemValidator.requireItem(item);
@@ -205,7 +205,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<WriteReply> update(UpdateItem request, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             Table table = table(request.table());
             Substitutions placeholders = placeholders(request.options().substitutions());
             Optional<BoundUpdate> update =
@@ -230,7 +230,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<WriteReply> delete(DeleteItem request, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             Table table = table(request.table());
             Bytes key = ItemKeys.ofKey(table, request.key());
             Optional<Item> old = checked(key, request.options());
@@ -278,7 +278,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<Page> query(Query request, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             ItemOrder order = order(request.table(), request.index());
             Optional<RangeScan> prepared = PAGES.query(order, request);
             KeyRange range =
@@ -292,7 +292,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<Page> scan(Scan request, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             ItemOrder order = order(request.table(), request.index());
             KeyRange range = order.segment(request.segment(), request.totalSegments());
             return page(order, range, false, request.page(), PAGES.scan(order, request));
@@ -318,13 +318,13 @@ final class MemoryCluster implements DataPlane, TableAdmin {
                                         .bind(placeholders));
         Optional<Projection> projection =
                 prepared.flatMap(RangeScan::projection)
-                        .map(asked ->
-                                ProjectionExpression.parse(asked.getExpression())
+                        .map(requested ->
+                                ProjectionExpression.parse(requested.getExpression())
                                         .bind(
-                                                asked.getNamesCount() == 0
+                                                requested.getNamesCount() == 0
                                                         ? Substitutions.none()
                                                         : Substitutions.of(
-                                                                asked.getNamesMap(), null)));
+                                                                requested.getNamesMap(), null)));
         NavigableMap<Bytes, Item> all = MemoryIndex.of(order, items);
         NavigableMap<Bytes, Item> rest =
                 range.end() == null
@@ -359,7 +359,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<BatchGetReply> batchGet(BatchGet request, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             List<BatchGetReply.ItemsOfTable> found = new ArrayList<>();
             double units = 0;
             for (BatchGet.KeysOfTable keys : request.parts()) {
@@ -388,7 +388,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<BatchWriteReply> batchWrite(BatchWrite request, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             SequencedMap<TableName, TableUnits> units = new LinkedHashMap<>();
             for (BatchWrite.Entry entry : request.entries()) {
                 WriteReply written =
@@ -427,7 +427,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
             TableSettings settings,
             Optional<StreamSettings> stream,
             Caller by) {
-        return answer(() -> {
+        return respond(() -> {
             caller = by;
             if (tables.containsKey(name)) {
                 throw new RequestFailedException(
@@ -454,7 +454,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<Table> update(TableName name, TableChange change, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             Table table = table(name);
             Table changed =
                     table.with(change.appliedTo(table.settings()))
@@ -462,8 +462,8 @@ final class MemoryCluster implements DataPlane, TableAdmin {
                                     change.timeToLiveAttribute()
                                             .map(attribute ->
                                                     attribute.isEmpty()
-                                                            ? ExpiryStatus.DISABLED
-                                                            : ExpiryStatus.ENABLED)
+                                                            ? TtlStatus.DISABLED
+                                                            : TtlStatus.ENABLED)
                                             .orElse(table.expiry()));
             Table streaming =
                     change.stream()
@@ -492,12 +492,12 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<Table> describe(TableName name, Caller caller) {
-        return answer(() -> table(name));
+        return respond(() -> table(name));
     }
 
     @Override
     public CompletableFuture<Table> delete(TableName name, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             Table table = table(name);
             tables.remove(name);
             KeyRange range = GlobalKey.keyspaceRange(table.keyspace());
@@ -508,7 +508,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<TablePage> list(Optional<TableName> after, int limit, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             List<TableName> names =
                     new ArrayList<>(
                             after.map(name -> tables.tailMap(name, false)).orElse(tables).keySet());
@@ -551,7 +551,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
     @Override
     public CompletableFuture<TransactionOutcome> transactWrite(
             TransactWrite request, Caller caller) {
-        return answer(() -> {
+        return respond(() -> {
             List<CancellationReason> reasons =
                     request.actions().stream().map(this::reason).toList();
             if (reasons.stream().anyMatch(reason -> reason.code().isPresent())) {
@@ -602,7 +602,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
 
     @Override
     public CompletableFuture<TransactGetReply> transactGet(TransactGet request, Caller caller) {
-        return answer(() ->
+        return respond(() ->
                 new TransactGetReply(
                         request.items().stream()
                                 .map(get -> DataPlane.await(get(get, caller)).item())

@@ -120,7 +120,7 @@ class ServiceModelTest {
                 InstantSource.system());
     }
 
-    static Stream<String> answered() {
+    static Stream<String> implemented() {
         return OPERATIONS.names().stream().filter(name -> !STREAMS.containsKey(name)).sorted();
     }
 
@@ -144,7 +144,7 @@ class ServiceModelTest {
         model.shapes(OperationShape.class)
                 .filter(operation -> operation.getId().getNamespace().equals(NAMESPACE))
                 .forEach(operation -> all.add(operation.getId().getName()));
-        Set<String> known = new TreeSet<>(answered().toList());
+        Set<String> known = new TreeSet<>(implemented().toList());
         known.addAll(Operations.NOT_SUPPORTED);
 
         assertThat(all).hasSize(58);
@@ -153,7 +153,7 @@ class ServiceModelTest {
     }
 
     @ParameterizedTest
-    @MethodSource("answered")
+    @MethodSource("implemented")
     void requestShapeMatchesServiceModel(String name) {
         Operation operation = java.util.Objects.requireNonNull(OPERATIONS.find(name));
         OperationShape modelled =

@@ -115,7 +115,7 @@ class StreamsTest {
         return ids;
     }
 
-    private static void assertRefused(JsonNode reply, String type, String message) {
+    private static void assertRejected(JsonNode reply, String type, String message) {
         assertThat(reply.get("__type").asText()).endsWith("#" + type);
         assertThat(reply.get("message").asText()).isEqualTo(message);
     }
@@ -140,16 +140,16 @@ class StreamsTest {
     void rejectsRedundantOrCombinedStreamChanges() {
         String enable = "{\"StreamEnabled\":true,\"StreamViewType\":\"KEYS_ONLY\"}";
         String already = "Table already has an enabled stream: TableName: orders";
-        assertRefused(update(enable), "ValidationException", already);
+        assertRejected(update(enable), "ValidationException", already);
         String provision =
                 ",\"BillingMode\":\"PROVISIONED\",\"ProvisionedThroughput\":"
                         + "{\"ReadCapacityUnits\":5,\"WriteCapacityUnits\":5}";
-        assertRefused(update(enable, provision), "ValidationException", already);
-        assertRefused(
+        assertRejected(update(enable, provision), "ValidationException", already);
+        assertRejected(
                 update("{\"StreamEnabled\":false}", provision),
                 "ValidationException",
                 INVALID + "You cannot modify stream status while updating table IOPS");
-        assertRefused(
+        assertRejected(
                 update(
                         "{\"StreamEnabled\":false}",
                         """
@@ -161,11 +161,11 @@ class StreamsTest {
                 "ValidationException",
                 INVALID + "You cannot create or delete index while changing stream status");
         update("{\"StreamEnabled\":false}");
-        assertRefused(
+        assertRejected(
                 update("{\"StreamEnabled\":false}"),
                 "ValidationException",
                 "Table has no stream to disable: TableName: orders");
-        assertRefused(
+        assertRejected(
                 update("{\"StreamEnabled\":true}"),
                 "ValidationException",
                 INVALID + "If stream is being enabled then UpdateViewType is required");
@@ -332,7 +332,7 @@ class StreamsTest {
         assertThat(listed("\"ExclusiveStartStreamArn\":\"" + old + "\"")).isEmpty();
         assertThat(listed("\"TableName\":\"nothing\"")).isEmpty();
         String other = latest.replace("orders", "others");
-        assertRefused(
+        assertRejected(
                 streams(
                         "ListStreams",
                         "{\"TableName\":\"orders\",\"ExclusiveStartStreamArn\":\"" + other + "\"}"),
@@ -347,11 +347,11 @@ class StreamsTest {
     @Test
     void reportsMissingResourcesWithEachOperationsMessage() {
         String gone = ARN + "2020-01-01T00:00:00.000";
-        assertRefused(
+        assertRejected(
                 streams("DescribeStream", "{\"StreamArn\":\"" + gone + "\"}"),
                 "ResourceNotFoundException",
                 "Requested resource not found: Stream: " + gone + " not found");
-        assertRefused(
+        assertRejected(
                 streams(
                         "GetShardIterator",
                         """
@@ -360,11 +360,11 @@ class StreamsTest {
                                 .formatted(gone, MemoryStreams.id(0))),
                 "ResourceNotFoundException",
                 "Requested resource not found: Stream does not exist");
-        assertRefused(
+        assertRejected(
                 iterator(9, "\"ShardIteratorType\":\"LATEST\""),
                 "ResourceNotFoundException",
                 "Requested resource not found: Shard does not exist");
-        assertRefused(
+        assertRejected(
                 streams(
                         "GetShardIterator",
                         """
@@ -384,7 +384,7 @@ class StreamsTest {
         JsonNode page = records(iterator, 1000);
         assertThat(ids(page)).containsExactly("a");
         endpoint.pass(Duration.ofMinutes(2));
-        assertRefused(
+        assertRejected(
                 records(iterator, 1000), "ExpiredIteratorException", "Shard iterator has expired");
         assertThat(ids(records(page.get("NextShardIterator").asText(), 1000))).isEmpty();
         String fresh = horizon(0);
@@ -402,7 +402,7 @@ class StreamsTest {
         String after = records(horizon(0), 1000).get("NextShardIterator").asText();
         put("b", 1);
         endpoint.cluster().streams().trim();
-        assertRefused(
+        assertRejected(
                 records(after, 1000),
                 "TrimmedDataAccessException",
                 "The data you are trying to access has been trimmed.");
@@ -425,7 +425,7 @@ class StreamsTest {
         JsonNode kept = records(horizon(0), 1).at("/Records/0");
 
         for (String type : List.of("AT", "AFTER")) {
-            assertRefused(
+            assertRejected(
                     iterator(0, sequence(type, trimmed)),
                     "TrimmedDataAccessException",
                     "The data you are trying to access has been trimmed.");
@@ -451,11 +451,11 @@ class StreamsTest {
 
     @Test
     void rejectsInconsistentParameters() {
-        assertRefused(
+        assertRejected(
                 iterator(0, "\"ShardIteratorType\":\"AT_SEQUENCE_NUMBER\""),
                 "ValidationException",
                 INVALID + "Invalid SequenceNumber");
-        assertRefused(
+        assertRejected(
                 iterator(
                         0,
                         "\"ShardIteratorType\":\"LATEST\",\"SequenceNumber\":\""
@@ -463,11 +463,11 @@ class StreamsTest {
                                 + "\""),
                 "ValidationException",
                 INVALID + "SequenceNumber should not be passed for this iterator type");
-        assertRefused(
+        assertRejected(
                 records(horizon(0), 1001),
                 "ValidationException",
                 INVALID + "Limit should be less than or equal to 1000");
-        assertRefused(
+        assertRejected(
                 streams("ListStreams", "{\"Limit\":101}"),
                 "ValidationException",
                 INVALID + "Limit cannot be greater than the maximum allowed size: 100");

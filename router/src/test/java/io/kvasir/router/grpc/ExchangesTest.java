@@ -110,12 +110,12 @@ class ExchangesTest {
         StreamObserver<ExchangeRequests> call = exchange();
         call.onNext(message(get(7), get(8)));
         await().atMost(WAIT).until(() -> held.size() == 2);
-        List<CompletableFuture<GetReply>> asked = List.copyOf(held);
-        asked.get(1).complete(found());
+        List<CompletableFuture<GetReply>> requested = List.copyOf(held);
+        requested.get(1).complete(found());
         await().atMost(WAIT).until(() -> replies.size() == 1);
         assertThat(replies.element().getId()).isEqualTo(8);
         assertThat(ItemCodec.fromWire(replies.element().getItem().getItem())).isEqualTo(item());
-        asked.get(0).complete(found());
+        requested.get(0).complete(found());
         await().atMost(WAIT).until(() -> replies.size() == 2);
         call.onCompleted();
         await().atMost(WAIT).until(() -> completed);
@@ -161,9 +161,9 @@ class ExchangesTest {
         call.onNext(many.build());
         call.onNext(message(get(5_000)));
         await().atMost(WAIT).until(() -> held.size() == 4_097);
-        List<CompletableFuture<GetReply>> asked = List.copyOf(held);
+        List<CompletableFuture<GetReply>> requested = List.copyOf(held);
         await().during(Duration.ofMillis(300)).until(() -> held.size() == 4_097);
-        asked.forEach(each -> each.complete(found()));
+        requested.forEach(each -> each.complete(found()));
         await().atMost(WAIT).until(() -> held.size() == 4_098 && replies.size() == 4_097);
     }
 
@@ -201,21 +201,21 @@ class ExchangesTest {
     @Test
     void agedCallAsksClientToReconnectAndKeepsServing() {
         StreamObserver<ExchangeRequests> call = exchange();
-        answerOne(call, 1);
+        respondToOne(call, 1);
         assertThat(closing).isFalse();
 
         passed.addAndGet(AGE.toNanos());
-        answerOne(call, 2);
+        respondToOne(call, 2);
         assertThat(closing).isTrue();
 
         closing = false;
-        answerOne(call, 3);
+        respondToOne(call, 3);
         assertThat(closing).as("told once").isFalse();
         call.onCompleted();
         await().atMost(WAIT).until(() -> completed);
     }
 
-    private void answerOne(StreamObserver<ExchangeRequests> call, int id) {
+    private void respondToOne(StreamObserver<ExchangeRequests> call, int id) {
         call.onNext(message(get(id)));
         await().atMost(WAIT).until(() -> held.size() == id);
         held.forEach(each -> each.complete(found()));

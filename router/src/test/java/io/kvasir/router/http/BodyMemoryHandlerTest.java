@@ -39,8 +39,8 @@ class BodyMemoryHandlerTest {
 
     @Test
     void readsLargeRequestAfterAnotherReleasesMemory() {
-        EmbeddedChannel answered = connection();
-        answered.writeInbound(request(LARGE));
+        EmbeddedChannel responded = connection();
+        responded.writeInbound(request(LARGE));
         assertThat(memory.take(LARGE)).isTrue();
         EmbeddedChannel waits = connection();
         HttpRequest large = request(LARGE);
@@ -50,11 +50,11 @@ class BodyMemoryHandlerTest {
         assertThat(waits.inboundMessages()).isEmpty();
         assertThat(waits.config().isAutoRead()).isFalse();
 
-        answered.writeOutbound(
+        responded.writeOutbound(
                 new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         waits.runPendingTasks();
         assertThat(waits.inboundMessages()).as("it has only been told to go on").isEmpty();
-        answered.writeOutbound(
+        responded.writeOutbound(
                 new Http1Reply(new HttpReply(200, new LinkedHashMap<>(), Bytes.EMPTY), true, true));
         waits.runPendingTasks();
 
@@ -87,12 +87,12 @@ class BodyMemoryHandlerTest {
     void requestInFlightHoldsMemoryAfterDisconnect() {
         EmbeddedChannel gone = connection();
         gone.writeInbound(request(LARGE));
-        CompletableFuture<HttpReply> answering = new CompletableFuture<>();
-        gone.attr(HttpConnection.ANSWERING).set(answering);
+        CompletableFuture<HttpReply> responding = new CompletableFuture<>();
+        gone.attr(HttpConnection.RESPONDING).set(responding);
 
         gone.close().syncUninterruptibly();
         assertThat(memory.take(2 * LARGE)).isFalse();
-        answering.complete(new HttpReply(200, new LinkedHashMap<>(), Bytes.EMPTY));
+        responding.complete(new HttpReply(200, new LinkedHashMap<>(), Bytes.EMPTY));
 
         assertThat(memory.take(2 * LARGE)).isTrue();
     }

@@ -60,7 +60,7 @@ class Http2FuzzTest {
                 request ->
                         CompletableFuture.completedFuture(
                                 new HttpReply(200, new LinkedHashMap<>(), request.body()));
-        Http2Streams streams = Http2Streams.answering(echo, BODY_BYTES_MAX, memory, unsent, 0);
+        Http2Streams streams = Http2Streams.responding(echo, BODY_BYTES_MAX, memory, unsent, 0);
         List<String> internalErrors = new ArrayList<>();
         streams.connection()
                 .addListener(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.router.http.ManualServer.Asked;
+import io.kvasir.router.http.ManualServer.Requested;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -87,7 +87,7 @@ class Http2StreamsTest {
 
     /// A request, and its complete response formatted as `status body`.
     private final class Exchange extends SimpleChannelInboundHandler<Http2StreamFrame> {
-        private final CompletableFuture<String> answer = new CompletableFuture<>();
+        private final CompletableFuture<String> response = new CompletableFuture<>();
         private final CompletableFuture<Void> maySend = new CompletableFuture<>();
         private final StringBuilder text = new StringBuilder();
         private final Http2StreamChannel stream =
@@ -105,7 +105,7 @@ class Http2StreamsTest {
             } else if (frame instanceof Http2DataFrame data) {
                 text.append(data.content().toString(StandardCharsets.US_ASCII));
                 if (data.isEndStream()) {
-                    answer.complete(text.toString());
+                    response.complete(text.toString());
                 }
             }
         }
@@ -135,8 +135,8 @@ class Http2StreamsTest {
             return this;
         }
 
-        String answer() throws Exception {
-            return answer.get(10, TimeUnit.SECONDS);
+        String respond() throws Exception {
+            return response.get(10, TimeUnit.SECONDS);
         }
     }
 
@@ -144,47 +144,47 @@ class Http2StreamsTest {
     void respondsInCompletionOrder() throws Exception {
         Exchange first = new Exchange().begin("GET", "/first", true);
         Exchange second = new Exchange().begin("GET", "/second?a=b", true);
-        Asked slow = server.next();
-        Asked quick = server.next();
+        Requested slow = server.next();
+        Requested quick = server.next();
         assertThat(quick.request().rawPath()).isEqualTo("/second");
         assertThat(quick.request().rawQuery()).isEqualTo("a=b");
         assertThat(quick.request().header("host")).isEqualTo("here:1");
 
-        quick.answer("quick");
-        assertThat(second.answer()).isEqualTo("200 quick");
-        slow.answer("slow");
-        assertThat(first.answer()).isEqualTo("200 slow");
+        quick.respond("quick");
+        assertThat(second.respond()).isEqualTo("200 quick");
+        slow.respond("slow");
+        assertThat(first.respond()).isEqualTo("200 slow");
     }
 
     @Test
     void omitsBodyForHeadRequest() throws Exception {
         Exchange exchange = new Exchange().begin("HEAD", "/", true);
-        server.next().answer("text");
-        assertThat(exchange.answer()).isEqualTo("200 ");
+        server.next().respond("text");
+        assertThat(exchange.respond()).isEqualTo("200 ");
     }
 
     @Test
     void acceptsBodyInSeveralFrames() throws Exception {
         Exchange exchange = new Exchange().begin("POST", "/", false).send("12345", false);
         exchange.send("67890", false).trailers();
-        Asked whole = server.next();
+        Requested whole = server.next();
         assertThat(whole.request().body()).isEqualTo(Bytes.utf8("1234567890"));
-        whole.answer("");
-        assertThat(exchange.answer()).isEqualTo("200 ");
+        whole.respond("");
+        assertThat(exchange.respond()).isEqualTo("200 ");
     }
 
     @Test
     void sendsContinueWhenExpected() throws Exception {
-        askWhetherToSendABody();
+        sendExpectContinue();
     }
 
-    private void askWhetherToSendABody() throws Exception {
-        Http2Headers asking = new DefaultHttp2Headers().set("expect", "100-continue");
-        Exchange exchange = new Exchange().begin("POST", "/", false, asking);
+    private void sendExpectContinue() throws Exception {
+        Http2Headers requesting = new DefaultHttp2Headers().set("expect", "100-continue");
+        Exchange exchange = new Exchange().begin("POST", "/", false, requesting);
         exchange.maySend.get(10, TimeUnit.SECONDS);
         exchange.send("1", true);
-        server.next().answer("one");
-        assertThat(exchange.answer()).isEqualTo("100 200 one");
+        server.next().respond("one");
+        assertThat(exchange.respond()).isEqualTo("100 200 one");
     }
 
     /// The header table state after one response must remain valid for the next.
@@ -193,8 +193,8 @@ class Http2StreamsTest {
         client.writeAndFlush(
                         new DefaultHttp2SettingsFrame(new Http2Settings().headerTableSize(4096)))
                 .syncUninterruptibly();
-        askWhetherToSendABody();
-        askWhetherToSendABody();
+        sendExpectContinue();
+        sendExpectContinue();
     }
 
     @Test
@@ -202,14 +202,14 @@ class Http2StreamsTest {
         Exchange before = new Exchange().begin("GET", "/before", true);
         Exchange tooLong = new Exchange().begin("POST", "/", false);
         tooLong.send("1".repeat(ManualServer.BODY_BYTES_MAX), false).send("1", false);
-        assertThat(tooLong.answer()).isEqualTo("413 ");
+        assertThat(tooLong.respond()).isEqualTo("413 ");
         tooLong.send("more", false).trailers();
 
-        server.next().answer("before");
-        assertThat(before.answer()).isEqualTo("200 before");
+        server.next().respond("before");
+        assertThat(before.respond()).isEqualTo("200 before");
         Exchange after = new Exchange().begin("GET", "/after", true);
-        server.next().answer("after");
-        assertThat(after.answer()).isEqualTo("200 after");
+        server.next().respond("after");
+        assertThat(after.respond()).isEqualTo("200 after");
         assertThat(server.hasNone()).isTrue();
     }
 
@@ -217,33 +217,33 @@ class Http2StreamsTest {
     void rejectsLargeBodyWhileMemoryIsExhausted() throws Exception {
         String large = "1".repeat(ManualServer.BODY_BYTES_MAX / 2 + 1);
         Exchange first = new Exchange().begin("POST", "/", false).send(large, true);
-        Asked inFlight = server.next();
+        Requested inFlight = server.next();
         Exchange second = new Exchange().begin("POST", "/", false).send(large, true);
-        assertThat(second.answer()).isEqualTo("503 ");
-        inFlight.answer("first");
-        assertThat(first.answer()).isEqualTo("200 first");
+        assertThat(second.respond()).isEqualTo("503 ");
+        inFlight.respond("first");
+        assertThat(first.respond()).isEqualTo("200 first");
 
         Exchange third = new Exchange().begin("POST", "/", false).send(large, true);
-        server.next().answer("third");
-        assertThat(third.answer()).isEqualTo("200 third");
+        server.next().respond("third");
+        assertThat(third.respond()).isEqualTo("200 third");
     }
 
     @Test
     void holdsBodyMemoryUntilCanceledRequestCompletes() throws Exception {
         String large = "1".repeat(ManualServer.BODY_BYTES_MAX / 2 + 1);
         Exchange gone = new Exchange().begin("POST", "/", false).send(large, true);
-        Asked inFlight = server.next();
+        Requested inFlight = server.next();
         gone.stream
                 .writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.CANCEL))
                 .syncUninterruptibly();
-        assertThat(new Exchange().begin("POST", "/", false).send(large, true).answer())
+        assertThat(new Exchange().begin("POST", "/", false).send(large, true).respond())
                 .isEqualTo("503 ");
 
-        inFlight.answer("unwanted");
+        inFlight.respond("unwanted");
 
         Exchange next = new Exchange().begin("POST", "/", false).send(large, true);
-        server.next().answer("next");
-        assertThat(next.answer()).isEqualTo("200 next");
+        server.next().respond("next");
+        assertThat(next.respond()).isEqualTo("200 next");
     }
 
     /// The response exceeds both the frame size and the flow-control window.
@@ -252,25 +252,25 @@ class Http2StreamsTest {
         String large = "0123456789".repeat(20_000);
         Exchange first = new Exchange().begin("GET", "/first", true);
         Exchange second = new Exchange().begin("GET", "/second", true);
-        server.next().answer("1" + large);
-        server.next().answer("2" + large);
-        assertThat(first.answer()).isEqualTo("200 1" + large);
-        assertThat(second.answer()).isEqualTo("200 2" + large);
+        server.next().respond("1" + large);
+        server.next().respond("2" + large);
+        assertThat(first.respond()).isEqualTo("200 1" + large);
+        assertThat(second.respond()).isEqualTo("200 2" + large);
     }
 
     @Test
     void dropsResponseToResetStream() throws Exception {
         Exchange gone = new Exchange().begin("GET", "/gone", true);
-        Asked unwanted = server.next();
+        Requested unwanted = server.next();
         gone.stream
                 .writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.CANCEL))
                 .syncUninterruptibly();
         Exchange other = new Exchange().begin("GET", "/other", true);
-        Asked wanted = server.next();
-        unwanted.answer("unwanted");
-        wanted.answer("wanted");
-        assertThat(other.answer()).isEqualTo("200 wanted");
-        assertThat(gone.answer).isNotDone();
+        Requested wanted = server.next();
+        unwanted.respond("unwanted");
+        wanted.respond("wanted");
+        assertThat(other.respond()).isEqualTo("200 wanted");
+        assertThat(gone.response).isNotDone();
     }
 
     @Test
@@ -279,18 +279,18 @@ class Http2StreamsTest {
         server.next().reply().completeExceptionally(new IllegalStateException("broken"));
         await().until(() -> !broken.stream.isActive());
         Exchange next = new Exchange().begin("GET", "/next", true);
-        server.next().answer("next");
-        assertThat(next.answer()).isEqualTo("200 next");
+        server.next().respond("next");
+        assertThat(next.respond()).isEqualTo("200 next");
     }
 
     @Test
     void completesRequestInFlightOnShutdown() throws Exception {
         Exchange last = new Exchange().begin("GET", "/last", true);
-        Asked inFlight = server.next();
+        Requested inFlight = server.next();
         Thread closing = Thread.ofVirtual().start(server::stop);
         serverCloses.get(10, TimeUnit.SECONDS);
-        inFlight.answer("last");
-        assertThat(last.answer()).isEqualTo("200 last");
+        inFlight.respond("last");
+        assertThat(last.respond()).isEqualTo("200 last");
         closing.join();
         assertThat(client.closeFuture().await(10, TimeUnit.SECONDS)).isTrue();
     }

@@ -16,22 +16,22 @@ final class ManualServer implements AutoCloseable {
     static final int BODY_BYTES_MAX = 200_000;
     static final int UNSENT_BYTES_MAX = 16 << 20;
 
-    record Asked(HttpRequest request, CompletableFuture<HttpReply> reply) {
+    record Requested(HttpRequest request, CompletableFuture<HttpReply> reply) {
         String path() {
             return request.rawPath();
         }
 
         /// Responds with the request path.
-        void answer() {
-            answer(path());
+        void respond() {
+            respond(path());
         }
 
-        void answer(String text) {
+        void respond(String text) {
             reply.complete(new HttpReply(200, new LinkedHashMap<>(), Bytes.utf8(text)));
         }
     }
 
-    private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Requested> requested = new LinkedBlockingQueue<>();
     final UnsentResponses unsent = new UnsentResponses(UNSENT_BYTES_MAX, () -> 0);
     private final NetworkThreads network = NetworkThreads.start();
     private final NettyHttpServer server =
@@ -43,8 +43,8 @@ final class ManualServer implements AutoCloseable {
                     new MemoryLimit(BODY_BYTES_MAX),
                     unsent,
                     request -> {
-                        Asked next = new Asked(request, new CompletableFuture<>());
-                        asked.add(next);
+                        Requested next = new Requested(request, new CompletableFuture<>());
+                        requested.add(next);
                         return next.reply();
                     },
                     PortTls.OFF);
@@ -53,12 +53,12 @@ final class ManualServer implements AutoCloseable {
         return server.port();
     }
 
-    Asked next() throws InterruptedException {
-        return asked.poll(10, TimeUnit.SECONDS);
+    Requested next() throws InterruptedException {
+        return requested.poll(10, TimeUnit.SECONDS);
     }
 
     boolean hasNone() {
-        return asked.isEmpty();
+        return requested.isEmpty();
     }
 
     void stop() {

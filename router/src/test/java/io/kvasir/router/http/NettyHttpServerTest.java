@@ -3,7 +3,7 @@ package io.kvasir.router.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.router.http.ManualServer.Asked;
+import io.kvasir.router.http.ManualServer.Requested;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -61,12 +61,12 @@ class NettyHttpServerTest {
         }
         send(all + get("/last", "connection: close\r\n"));
         for (int i = 0; i < 500; i++) {
-            Asked each = server.next();
+            Requested each = server.next();
             assertThat(each.path()).isEqualTo("/" + i + ".");
             assertThat(server.hasNone()).isTrue();
-            each.answer();
+            each.respond();
         }
-        server.next().answer();
+        server.next().respond();
         assertThat(rest()).contains("/0.", "/499.").endsWith("/last");
     }
 
@@ -93,35 +93,35 @@ class NettyHttpServerTest {
                 get("/one")
                         + "POST /two HTTP/1.1\r\nhost: a\r\nconnection: close\r\n"
                         + "expect: 100-continue\r\ncontent-length: 4\r\n\r\n");
-        server.next().answer();
+        server.next().respond();
         byte[] first = client.getInputStream().readNBytes("HTTP/1.1 200 OK".length());
         assertThat(new String(first, StandardCharsets.US_ASCII)).isEqualTo("HTTP/1.1 200 OK");
-        StringBuilder told = new StringBuilder();
-        while (!told.toString().endsWith("/oneHTTP/1.1 100 Continue\r\n\r\n")) {
+        StringBuilder reported = new StringBuilder();
+        while (!reported.toString().endsWith("/oneHTTP/1.1 100 Continue\r\n\r\n")) {
             int next = client.getInputStream().read();
-            assertThat(next).as("after " + told).isNotNegative();
-            told.append((char) next);
+            assertThat(next).as("after " + reported).isNotNegative();
+            reported.append((char) next);
         }
 
         send("body");
-        Asked two = server.next();
+        Requested two = server.next();
         assertThat(two.request().body()).isEqualTo(Bytes.utf8("body"));
-        two.answer();
+        two.respond();
         assertThat(rest()).startsWith("HTTP/1.1 200 OK").endsWith("/two");
     }
 
     @Test
     void rejectsRequestWithoutHostInOrder() throws Exception {
         send(get("/one") + "GET /two HTTP/1.1\r\n\r\n" + get("/three", "connection: close\r\n"));
-        server.next().answer();
-        server.next().answer();
+        server.next().respond();
+        server.next().respond();
         assertThat(rest()).containsSubsequence("/one", "HTTP/1.1 400 Bad Request", "/three");
     }
 
     @Test
     void acceptsHttp10RequestWithoutHost() throws Exception {
         send("GET /old HTTP/1.0\r\n\r\n");
-        server.next().answer();
+        server.next().respond();
         assertThat(rest()).endsWith("/old");
     }
 
@@ -129,10 +129,10 @@ class NettyHttpServerTest {
     @Test
     void acceptsAbsoluteRequestTarget() throws Exception {
         send(get("http://a:8000/one?b=c") + get("http://a"));
-        Asked one = server.next();
+        Requested one = server.next();
         assertThat(one.path()).isEqualTo("/one");
         assertThat(one.request().rawQuery()).isEqualTo("b=c");
-        one.answer();
+        one.respond();
         assertThat(server.next().path()).isEqualTo("/");
     }
 
@@ -152,17 +152,17 @@ class NettyHttpServerTest {
                         + "\r\n\r\n"
                         + body);
 
-        ManualServer.Asked asked = server.next();
-        assertThat(asked.path()).isEqualTo("/outer");
-        assertThat(asked.request().body()).isEqualTo(Bytes.utf8(body));
+        ManualServer.Requested requested = server.next();
+        assertThat(requested.path()).isEqualTo("/outer");
+        assertThat(requested.request().body()).isEqualTo(Bytes.utf8(body));
         assertThat(server.hasNone()).isTrue();
     }
 
     @Test
     void omitsBodyForHeadRequest() throws Exception {
         send("HEAD /one HTTP/1.1\r\nhost: a\r\n\r\n" + get("/two", "connection: close\r\n"));
-        server.next().answer();
-        server.next().answer();
+        server.next().respond();
+        server.next().respond();
         assertThat(rest())
                 .contains("content-length: 4\r\nconnection: keep-alive\r\n\r\nHTTP/1.1 200 OK\r\n")
                 .endsWith("\r\n\r\n/two");
@@ -172,7 +172,7 @@ class NettyHttpServerTest {
     void sendsLargeResponseCompletely() throws Exception {
         String large = "1".repeat(1_000_000);
         send(get("/", "connection: close\r\n"));
-        server.next().answer(large);
+        server.next().respond(large);
         assertThat(rest()).endsWith("\r\n\r\n" + large);
     }
 
@@ -190,7 +190,7 @@ class NettyHttpServerTest {
     void acceptsRequestThatStartsLikeHttp2Preface() throws Exception {
         send("P");
         send("R /proposal HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n");
-        server.next().answer();
+        server.next().respond();
         assertThat(rest()).endsWith("/proposal");
     }
 
@@ -204,9 +204,9 @@ class NettyHttpServerTest {
     @Test
     void completesRequestInFlightOnShutdown() throws Exception {
         send(get("/one"));
-        Asked one = server.next();
+        Requested one = server.next();
         Thread closing = Thread.ofVirtual().start(server::stop);
-        one.answer();
+        one.respond();
         assertThat(rest()).endsWith("/one");
         closing.join();
     }

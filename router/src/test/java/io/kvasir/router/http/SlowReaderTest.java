@@ -68,7 +68,7 @@ class SlowReaderTest {
         client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
         client.getOutputStream().write(protocol.text.getBytes(StandardCharsets.US_ASCII));
         client.getOutputStream().write(HexFormat.of().parseHex(protocol.frames));
-        server.next().answer("x".repeat(RESPONSE_BYTES));
+        server.next().respond("x".repeat(RESPONSE_BYTES));
         return client;
     }
 }

@@ -29,7 +29,7 @@ class UnsentResponsesTest {
     }
 
     @Test
-    void admittedReadHoldsItsRoomUntilItsConnectionHasSentIt() {
+    void admittedReadHoldsItsCapacityUntilItsConnectionHasSentIt() {
         Reservation admitted = unsent.tryAdd(2 * MB, () -> {}).orElseThrow();
         assertThat(admits(2 * MB)).isFalse();
 
@@ -41,7 +41,7 @@ class UnsentResponsesTest {
     }
 
     @Test
-    void slowClientIsLeftAloneWhileThereIsRoom() {
+    void slowClientIsLeftAloneWhileThereIsCapacity() {
         add("slow", 2 * MB);
         nanos += Duration.ofMinutes(1).toNanos();
 

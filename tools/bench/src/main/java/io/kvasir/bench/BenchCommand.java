@@ -3,7 +3,6 @@ package io.kvasir.bench;
 import io.kvasir.bench.compare.BackfillCommand;
 import io.kvasir.bench.compare.BackupBenchmark;
 import io.kvasir.bench.compare.CompareCommand;
-import io.kvasir.bench.compare.ExpiryCommand;
 import io.kvasir.bench.compare.GrowthCommand;
 import io.kvasir.bench.compare.HotKeyCommand;
 import io.kvasir.bench.compare.OverloadCommand;
@@ -11,6 +10,7 @@ import io.kvasir.bench.compare.QueueBenchmark;
 import io.kvasir.bench.compare.RecoveryBenchmark;
 import io.kvasir.bench.compare.ReplicationBenchmark;
 import io.kvasir.bench.compare.RunCommand;
+import io.kvasir.bench.compare.TtlCommand;
 import io.kvasir.bench.cost.CostCommand;
 import picocli.CommandLine.Command;
 
@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
             HotKeyCommand.class,
             QueueBenchmark.class,
             CostCommand.class,
-            ExpiryCommand.class,
+            TtlCommand.class,
             BackfillCommand.class,
             BackupBenchmark.class,
             RecoveryBenchmark.class,

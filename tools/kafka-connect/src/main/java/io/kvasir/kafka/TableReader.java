@@ -96,7 +96,8 @@ final class TableReader implements AutoCloseable {
                 && (e.code() == ErrorCode.TRIMMED || e.code() == ErrorCode.TABLE_NOT_FOUND)) {
             throw gap(e.code() + ": " + e.reason());
         }
-        if (!RetryRules.mayRetry(RequestFailure.of(e.code(), e.reason()), RetryRules.Repeat.SAFE)) {
+        if (!RetryRules.mayRetry(
+                RequestFailure.of(e.code(), e.reason()), RetryRules.Idempotency.SAFE)) {
             throw e;
         }
     }

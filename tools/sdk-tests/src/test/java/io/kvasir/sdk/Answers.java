@@ -1,6 +1,6 @@
 package io.kvasir.sdk;
 
-import io.kvasir.testkit.reference.Answer;
+import io.kvasir.testkit.reference.Response;
 import java.util.Comparator;
 
 /// Helpers that normalize responses for comparison.
@@ -9,20 +9,21 @@ final class Answers {
 
     /// Normalizes a response to match the expected one: sorts unordered items, and drops the error
     /// message if any text is acceptable.
-    static Answer comparable(Answer answer, Answer expected) {
-        return switch (answer) {
-            case Answer.Many many -> ordered(many);
-            case Answer.Refused refused
-                    when expected instanceof Answer.Refused wanted && wanted.message().isEmpty() ->
-                    new Answer.Refused(refused.code(), "", refused.item());
-            default -> answer;
+    static Response comparable(Response response, Response expected) {
+        return switch (response) {
+            case Response.Many many -> ordered(many);
+            case Response.Rejected rejected
+                    when expected instanceof Response.Rejected wanted
+                            && wanted.message().isEmpty() ->
+                    new Response.Rejected(rejected.code(), "", rejected.item());
+            default -> response;
         };
     }
 
-    static Answer ordered(Answer answer) {
-        return answer instanceof Answer.Many(var items)
-                ? new Answer.Many(
+    static Response ordered(Response response) {
+        return response instanceof Response.Many(var items)
+                ? new Response.Many(
                         items.stream().sorted(Comparator.comparing(Object::toString)).toList())
-                : answer;
+                : response;
     }
 }

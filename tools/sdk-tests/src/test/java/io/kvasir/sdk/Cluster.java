@@ -27,17 +27,17 @@ final class Cluster implements ParameterResolver {
     static final StaticCredentialsProvider CREDENTIALS =
             StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any"));
 
-    /// @param folder the cluster's data directory
-    private record Running(Path folder, RunningCluster cluster, DynamoDbClient client)
+    /// @param directory the cluster's data directory
+    private record Running(Path directory, RunningCluster cluster, DynamoDbClient client)
             implements AutoCloseable {
         static Running start() {
             try {
-                Path folder = Files.createTempDirectory("kvasir-sdk-");
+                Path directory = Files.createTempDirectory("kvasir-sdk-");
                 // Must be set before the first logger is created.
-                System.setProperty("kvasir.log.file", folder.resolve("kvasir.log").toString());
+                System.setProperty("kvasir.log.file", directory.resolve("kvasir.log").toString());
                 System.setProperty("kvasir.log.appender", "file");
-                RunningCluster cluster = RunningCluster.startNew(folder);
-                return new Running(folder, cluster, connect(cluster.dynamoDb()));
+                RunningCluster cluster = RunningCluster.startNew(directory);
+                return new Running(directory, cluster, connect(cluster.dynamoDb()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -47,7 +47,7 @@ final class Cluster implements ParameterResolver {
         public void close() throws IOException {
             client.close();
             cluster.close();
-            try (Stream<Path> files = Files.walk(folder)) {
+            try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(file);
                 }

@@ -9,10 +9,10 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
-import io.kvasir.testkit.reference.Answer;
 import io.kvasir.testkit.reference.OperationGenerator;
 import io.kvasir.testkit.reference.ReferenceStore;
 import io.kvasir.testkit.reference.Request;
+import io.kvasir.testkit.reference.Response;
 import io.kvasir.testkit.reference.Update;
 import java.net.URI;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ class DynaliteComparisonIT {
     }
 
     @Test
-    void dynaliteGivesTheReferencesAnswers() throws Exception {
+    void dynaliteGivesTheReferencesResponses() throws Exception {
         Node.require();
         Path output = Files.createTempFile("kvasir-dynalite-", ".log");
         // Dynalite cannot choose an ephemeral port itself.
@@ -143,7 +143,7 @@ class DynaliteComparisonIT {
             if (Difference.of(operation).isPresent()) {
                 continue;
             }
-            Answer expected = kindOf(Answers.ordered(reference.perform(operation)));
+            Response expected = kindOf(Answers.ordered(reference.perform(operation)));
             assertThat(kindOf(Answers.ordered(store.perform(operation))))
                     .as("operation %d: %s", i, operation)
                     .isEqualTo(expected);
@@ -153,9 +153,9 @@ class DynaliteComparisonIT {
     /// Masks two further differences that need no exclusion: dynalite uses outdated DynamoDB texts
     /// for some errors, and lacks ReturnValuesOnConditionCheckFailure, which DynamoDB added in
     /// 2023.
-    private static Answer kindOf(Answer answer) {
-        return answer instanceof Answer.Refused(ErrorCode code, String _, Optional<Item> _)
-                ? new Answer.Refused(code, "", Optional.empty())
-                : answer;
+    private static Response kindOf(Response response) {
+        return response instanceof Response.Rejected(ErrorCode code, String _, Optional<Item> _)
+                ? new Response.Rejected(code, "", Optional.empty())
+                : response;
     }
 }

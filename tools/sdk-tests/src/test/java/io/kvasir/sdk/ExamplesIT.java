@@ -108,15 +108,15 @@ class ExamplesIT {
 
     @Test
     void chatPagesInReverseOrder() {
-        ChatRoom room = new ChatRoom(db);
+        ChatRoom capacity = new ChatRoom(db);
         for (int i = 1; i <= 7; i++) {
-            room.say("lobby", 1_000 + i / 3, i, "m" + i);
+            capacity.say("lobby", 1_000 + i / 3, i, "m" + i);
         }
-        ChatRoom.Page newest = room.newest("lobby", 3);
+        ChatRoom.Page newest = capacity.newest("lobby", 3);
         assertThat(newest.messages()).containsExactly("m7", "m6", "m5");
-        ChatRoom.Page older = room.older("lobby", 3, newest.next());
+        ChatRoom.Page older = capacity.older("lobby", 3, newest.next());
         assertThat(older.messages()).containsExactly("m4", "m3", "m2");
-        assertThat(room.older("lobby", 3, older.next()).messages()).containsExactly("m1");
+        assertThat(capacity.older("lobby", 3, older.next()).messages()).containsExactly("m1");
     }
 
     @Test
@@ -258,10 +258,10 @@ class ExamplesIT {
 
     @Test
     void fullTextSearchFindsNotesAndCatchesUpAfterDowntime(
-            RunningCluster cluster, @TempDir Path folder) throws Exception {
+            RunningCluster cluster, @TempDir Path directory) throws Exception {
         try (KvasirClient client = KvasirClient.connect(cluster.endpoint())) {
             FullTextSearch.createTable(client);
-            try (FullTextSearch search = new FullTextSearch(client, folder.resolve("one"))) {
+            try (FullTextSearch search = new FullTextSearch(client, directory.resolve("one"))) {
                 Thread following = Thread.startVirtualThread(search::run);
                 search.write("changed", "Tea for two");
                 search.write("deleted", "Two cups of tea");
@@ -279,7 +279,7 @@ class ExamplesIT {
                 search.delete("changed");
             }
             restartGroup(client);
-            try (FullTextSearch search = new FullTextSearch(client, folder.resolve("one"))) {
+            try (FullTextSearch search = new FullTextSearch(client, directory.resolve("one"))) {
                 assertThat(search.find("kettle")).containsExactly("kept");
                 Thread following = Thread.startVirtualThread(search::run);
                 awaitFound(search, "tea", "missed");
@@ -287,7 +287,7 @@ class ExamplesIT {
                 assertThat(search.find("kettle")).containsExactly("kept");
                 end(following);
             }
-            try (FullTextSearch search = new FullTextSearch(client, folder.resolve("another"))) {
+            try (FullTextSearch search = new FullTextSearch(client, directory.resolve("another"))) {
                 assertThat(search.find("tea")).containsExactly("missed");
                 assertThat(search.find("kettle")).containsExactly("kept");
             }

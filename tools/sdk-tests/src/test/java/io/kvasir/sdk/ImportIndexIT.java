@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ImportIndexIT {
     private static final Duration WAIT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final RunningCluster cluster;
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
@@ -40,7 +40,7 @@ class ImportIndexIT {
 
     @Test
     void createsTableWithIndexesAndRejectsInvalidIndexKeys() throws Exception {
-        Path file = folder.resolve("members.csv");
+        Path file = directory.resolve("members.csv");
         Files.writeString(
                 file, "id,mail,year\n1,a@x,1990\n2,,1991\n3," + "m".repeat(2049) + ",1992\n");
         String[] command = {

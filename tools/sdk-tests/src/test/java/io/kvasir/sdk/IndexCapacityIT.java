@@ -90,20 +90,20 @@ class IndexCapacityIT {
     }
 
     private static void assertUnits(
-            ConsumedCapacity told, double table, double global, double local) {
-        assertThat(told.capacityUnits()).isEqualTo(table + global + local);
-        assertThat(told.table().capacityUnits()).isEqualTo(table);
-        assertThat(units(told.globalSecondaryIndexes(), "global")).isEqualTo(global);
-        assertThat(units(told.localSecondaryIndexes(), "local")).isEqualTo(local);
+            ConsumedCapacity reported, double table, double global, double local) {
+        assertThat(reported.capacityUnits()).isEqualTo(table + global + local);
+        assertThat(reported.table().capacityUnits()).isEqualTo(table);
+        assertThat(units(reported.globalSecondaryIndexes(), "global")).isEqualTo(global);
+        assertThat(units(reported.localSecondaryIndexes(), "local")).isEqualTo(local);
     }
 
     private static double units(Map<String, Capacity> indexes, String name) {
         return indexes.containsKey(name) ? indexes.get(name).capacityUnits() : 0;
     }
 
-    private static void assertCollection(ItemCollectionMetrics told, String id) {
-        assertThat(told.itemCollectionKey()).isEqualTo(Map.of("id", AttributeValue.fromS(id)));
-        assertThat(told.sizeEstimateRangeGB()).containsExactly(0.0, 1.0);
+    private static void assertCollection(ItemCollectionMetrics reported, String id) {
+        assertThat(reported.itemCollectionKey()).isEqualTo(Map.of("id", AttributeValue.fromS(id)));
+        assertThat(reported.sizeEstimateRangeGB()).containsExactly(0.0, 1.0);
     }
 
     @Test

@@ -29,10 +29,10 @@ class KinesisLibraryIT {
             IntStream.range(0, 20).mapToObj(number -> "item-" + number).toList();
 
     /// The numbers received in stream records, per item and in order.
-    private final Map<String, List<Integer>> told = new ConcurrentHashMap<>();
+    private final Map<String, List<Integer>> reported = new ConcurrentHashMap<>();
 
     private void take(Record record) {
-        told.computeIfAbsent(
+        reported.computeIfAbsent(
                         record.dynamodb().keys().get("id").s(), _ -> new CopyOnWriteArrayList<>())
                 .add(Integer.valueOf(record.dynamodb().newImage().get("number").n()));
     }
@@ -45,10 +45,10 @@ class KinesisLibraryIT {
         List<Integer> numbers = IntStream.rangeClosed(1, number).boxed().toList();
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
-                    assertThat(told).hasSize(IDS.size());
-                    assertThat(told.values()).allMatch(each -> each.size() >= number);
+                    assertThat(reported).hasSize(IDS.size());
+                    assertThat(reported.values()).allMatch(each -> each.size() >= number);
                 });
-        assertThat(told.values()).containsOnly(numbers);
+        assertThat(reported.values()).containsOnly(numbers);
     }
 
     @Test

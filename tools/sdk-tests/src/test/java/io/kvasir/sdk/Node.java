@@ -119,9 +119,9 @@ final class Node {
     }
 
     static boolean isThere(String program) {
-        for (String folder :
+        for (String directory :
                 System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
-            if (Files.isExecutable(Path.of(folder, program))) {
+            if (Files.isExecutable(Path.of(directory, program))) {
                 return true;
             }
         }

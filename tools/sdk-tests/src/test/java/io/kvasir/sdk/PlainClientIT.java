@@ -139,10 +139,10 @@ class PlainClientIT {
         client.deleteItem(delete -> delete.tableName(name).key(key("counted", 10)));
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> {
-                    TableDescription told =
+                    TableDescription reported =
                             client.describeTable(table -> table.tableName(name)).table();
-                    assertThat(told.itemCount()).isEqualTo(5);
-                    assertThat(told.tableSizeBytes()).isBetween(50L, 500L);
+                    assertThat(reported.itemCount()).isEqualTo(5);
+                    assertThat(reported.tableSizeBytes()).isBetween(50L, 500L);
                 });
     }
 

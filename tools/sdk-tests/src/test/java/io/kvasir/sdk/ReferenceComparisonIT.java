@@ -8,11 +8,11 @@ import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
-import io.kvasir.testkit.reference.Answer;
 import io.kvasir.testkit.reference.OperationGenerator;
 import io.kvasir.testkit.reference.ReferenceIndex;
 import io.kvasir.testkit.reference.ReferenceStore;
 import io.kvasir.testkit.reference.Request;
+import io.kvasir.testkit.reference.Response;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +42,7 @@ class ReferenceComparisonIT {
     }
 
     @Test
-    void everyAnswerIsTheReferences() {
+    void everyResponseIsTheReferences() {
         Seeds.eachFixed(RUNS, this::compare);
     }
 
@@ -60,7 +60,7 @@ class ReferenceComparisonIT {
                 new OperationGenerator(seed.random("operations"), tables, indexes);
         for (int i = 0; i < OPERATIONS; i++) {
             Request operation = operations.next();
-            Answer expected = Answers.ordered(reference.perform(operation));
+            Response expected = Answers.ordered(reference.perform(operation));
             if (operation instanceof Request.IndexQuery query && query.index().isGlobal()) {
                 // The index may lag briefly behind its table.
                 await("operation " + i + ": " + operation)

@@ -4,11 +4,11 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
-import io.kvasir.testkit.reference.Answer;
 import io.kvasir.testkit.reference.Condition;
 import io.kvasir.testkit.reference.ReferenceIndex;
 import io.kvasir.testkit.reference.Request;
 import io.kvasir.testkit.reference.Request.SortCondition;
+import io.kvasir.testkit.reference.Response;
 import io.kvasir.testkit.reference.Substitutions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -103,7 +103,7 @@ final class SdkStore {
         elements.add(KeySchemaElement.builder().attributeName(key.name()).keyType(type).build());
     }
 
-    Answer perform(Request operation) {
+    Response perform(Request operation) {
         try {
             return switch (operation) {
                 case Request.Get get -> get(get);
@@ -121,15 +121,15 @@ final class SdkStore {
                 case Request.TransactWrite write -> transactWrite(write);
             };
         } catch (TransactionCanceledException e) {
-            return new Answer.Canceled(
+            return new Response.Canceled(
                     e.cancellationReasons().stream().map(SdkStore::reason).toList());
         } catch (ConditionalCheckFailedException e) {
-            return new Answer.Refused(
+            return new Response.Rejected(
                     ErrorCode.CONDITION_FAILED,
                     e.awsErrorDetails().errorMessage(),
                     present(e.hasItem() ? e.item() : null));
         } catch (ResourceNotFoundException e) {
-            return new Answer.Refused(
+            return new Response.Rejected(
                     ErrorCode.TABLE_NOT_FOUND,
                     e.awsErrorDetails().errorMessage(),
                     Optional.empty());
@@ -137,7 +137,7 @@ final class SdkStore {
             if (!e.awsErrorDetails().errorCode().equals("ValidationException")) {
                 throw e;
             }
-            return new Answer.Refused(
+            return new Response.Rejected(
                     ErrorCode.INVALID_ARGUMENT,
                     e.awsErrorDetails().errorMessage(),
                     Optional.empty());
@@ -161,16 +161,16 @@ final class SdkStore {
                 : Optional.of(SdkValues.fromSdk(item));
     }
 
-    private Answer get(Request.Get get) {
+    private Response get(Request.Get get) {
         GetItemResponse response =
                 client.getItem(request ->
                         request.tableName(get.table())
                                 .key(SdkValues.toSdk(get.key()))
                                 .consistentRead(true));
-        return new Answer.One(response.hasItem() ? present(response.item()) : Optional.empty());
+        return new Response.One(response.hasItem() ? present(response.item()) : Optional.empty());
     }
 
-    private Answer put(Request.Put put) {
+    private Response put(Request.Put put) {
         Substitutions substitutions = new Substitutions();
         String condition = rendered(put.condition(), substitutions);
         var response =
@@ -183,11 +183,11 @@ final class SdkStore {
                                 .returnValues(put.returned().name())
                                 .returnValuesOnConditionCheckFailure(
                                         onFailure(put.itemOnFailure())));
-        return new Answer.One(
+        return new Response.One(
                 response.hasAttributes() ? present(response.attributes()) : Optional.empty());
     }
 
-    private Answer delete(Request.Delete delete) {
+    private Response delete(Request.Delete delete) {
         Substitutions substitutions = new Substitutions();
         String condition = rendered(delete.condition(), substitutions);
         var response =
@@ -200,11 +200,11 @@ final class SdkStore {
                                 .returnValues(delete.returned().name())
                                 .returnValuesOnConditionCheckFailure(
                                         onFailure(delete.itemOnFailure())));
-        return new Answer.One(
+        return new Response.One(
                 response.hasAttributes() ? present(response.attributes()) : Optional.empty());
     }
 
-    private Answer modify(Request.Modify modify) {
+    private Response modify(Request.Modify modify) {
         Substitutions substitutions = new Substitutions();
         String update = modify.update().render(substitutions);
         String condition = rendered(modify.condition(), substitutions);
@@ -219,11 +219,11 @@ final class SdkStore {
                                 .returnValues(ReturnValue.fromValue(modify.returned().name()))
                                 .returnValuesOnConditionCheckFailure(
                                         onFailure(modify.itemOnFailure())));
-        return new Answer.One(
+        return new Response.One(
                 response.hasAttributes() ? present(response.attributes()) : Optional.empty());
     }
 
-    private Answer query(Request.Query query) {
+    private Response query(Request.Query query) {
         Substitutions substitutions = new Substitutions();
         String keyCondition =
                 keyCondition("id", query.partitionKey(), "at", query.sort(), substitutions);
@@ -241,7 +241,7 @@ final class SdkStore {
                         .build();
         if (query.limit() > 0) {
             QueryResponse page = client.query(request);
-            return new Answer.Page(
+            return new Response.Page(
                     SdkValues.fromSdk(page.items()),
                     page.scannedCount(),
                     page.hasLastEvaluatedKey());
@@ -252,10 +252,10 @@ final class SdkStore {
             items.addAll(SdkValues.fromSdk(page.items()));
             scanned += page.scannedCount();
         }
-        return new Answer.Page(items, scanned, false);
+        return new Response.Page(items, scanned, false);
     }
 
-    private Answer query(Request.IndexQuery query) {
+    private Response query(Request.IndexQuery query) {
         ReferenceIndex index = query.index();
         Substitutions substitutions = new Substitutions();
         String keyCondition =
@@ -278,7 +278,7 @@ final class SdkStore {
                                 .scanIndexForward(query.forward())
                                 .limit(query.pageItems() > 0 ? query.pageItems() : null))
                 .forEach(page -> items.addAll(SdkValues.fromSdk(page.items())));
-        return Answer.Runs.of(items, index.sort().name());
+        return Response.Runs.of(items, index.sort().name());
     }
 
     private static String keyCondition(
@@ -309,7 +309,7 @@ final class SdkStore {
         };
     }
 
-    private Answer scan(Request.Scan scan) {
+    private Response scan(Request.Scan scan) {
         List<Item> items = new ArrayList<>();
         for (int segment = 0; segment < scan.segments(); segment++) {
             int current = segment;
@@ -325,10 +325,10 @@ final class SdkStore {
                                     .expressionAttributeValues(values(substitutions)))
                     .forEach(page -> items.addAll(SdkValues.fromSdk(page.items())));
         }
-        return new Answer.Many(items);
+        return new Response.Many(items);
     }
 
-    private Answer batchGet(Request.BatchGet batch) {
+    private Response batchGet(Request.BatchGet batch) {
         List<Item> items = new ArrayList<>();
         Map<String, KeysAndAttributes> wanted =
                 Map.of(
@@ -342,10 +342,10 @@ final class SdkStore {
                         page.responses()
                                 .values()
                                 .forEach(found -> items.addAll(SdkValues.fromSdk(found))));
-        return new Answer.Many(items);
+        return new Response.Many(items);
     }
 
-    private Answer batchWrite(Request.BatchWrite batch) {
+    private Response batchWrite(Request.BatchWrite batch) {
         List<WriteRequest> writes = new ArrayList<>();
         batch.puts()
                 .forEach(item ->
@@ -364,10 +364,10 @@ final class SdkStore {
             Map<String, List<WriteRequest>> sent = left;
             left = client.batchWriteItem(request -> request.requestItems(sent)).unprocessedItems();
         }
-        return new Answer.One(Optional.empty());
+        return new Response.One(Optional.empty());
     }
 
-    private Answer transactGet(Request.TransactGet get) {
+    private Response transactGet(Request.TransactGet get) {
         List<TransactGetItem> gets =
                 get.keys().stream()
                         .map(key ->
@@ -379,17 +379,17 @@ final class SdkStore {
                         .toList();
         List<ItemResponse> responses =
                 client.transactGetItems(request -> request.transactItems(gets)).responses();
-        return new Answer.Each(
+        return new Response.Each(
                 responses.stream()
                         .map(one -> one.hasItem() ? present(one.item()) : Optional.<Item>empty())
                         .toList());
     }
 
-    private Answer transactWrite(Request.TransactWrite transaction) {
+    private Response transactWrite(Request.TransactWrite transaction) {
         List<TransactWriteItem> writes =
                 transaction.writes().stream().map(SdkStore::transactional).toList();
         client.transactWriteItems(request -> request.transactItems(writes));
-        return new Answer.One(Optional.empty());
+        return new Response.One(Optional.empty());
     }
 
     private static TransactWriteItem transactional(Request.Write write) {

@@ -76,11 +76,12 @@ class SecondaryIndexIT {
         assertThat(days(visits, "by-length", "nina")).containsExactly("2030-02-01");
         await().atMost(WAIT)
                 .untilAsserted(() -> {
-                    TableDescription told = visits.describeTable().table();
+                    TableDescription reported = visits.describeTable().table();
                     LocalSecondaryIndexDescription byLength =
-                            told.localSecondaryIndexes().getFirst();
+                            reported.localSecondaryIndexes().getFirst();
                     assertThat(byLength.itemCount()).isEqualTo(3);
-                    assertThat(byLength.indexSizeBytes()).isBetween(1L, told.tableSizeBytes() - 1);
+                    assertThat(byLength.indexSizeBytes())
+                            .isBetween(1L, reported.tableSizeBytes() - 1);
                 });
     }
 

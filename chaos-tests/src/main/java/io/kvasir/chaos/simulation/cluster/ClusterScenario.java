@@ -149,9 +149,9 @@ public abstract class ClusterScenario extends Scenario {
     protected final SequencedMap<Bytes, StoredItem> storedItems(KeyRange range) {
         TreeMap<Bytes, StoredItem> items = new TreeMap<>();
         for (Replica leader : controlPlane.serving()) {
-            KeyRange held = leader.state().range().intersection(range);
-            if (held != null) {
-                records(leader, Space.ITEM.range(held))
+            KeyRange owned = leader.state().range().intersection(range);
+            if (owned != null) {
+                records(leader, Space.ITEM.range(owned))
                         .forEach((key, value) ->
                                 items.put(Space.inner(key), StoredItem.decode(key, value)));
             }

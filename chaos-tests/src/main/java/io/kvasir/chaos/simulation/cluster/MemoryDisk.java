@@ -6,7 +6,7 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.PartitionStore;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
@@ -212,9 +212,9 @@ final class MemoryDisk {
         }
 
         @Override
-        public StagedCopy stage() {
+        public StagedSnapshot stage() {
             TreeMap<Bytes, Bytes> copy = new TreeMap<>();
-            return new StagedCopy() {
+            return new StagedSnapshot() {
                 @Override
                 public void put(Bytes key, Bytes value) {
                     copy.put(key, value);

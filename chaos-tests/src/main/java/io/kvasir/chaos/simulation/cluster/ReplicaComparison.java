@@ -59,8 +59,8 @@ public final class ReplicaComparison {
         TreeMap<String, Replica> replicas = new TreeMap<>();
         for (Member member : leader.status().members()) {
             String node = member.replica().node().value();
-            nodes.held(node)
-                    .map(held -> held.get(leader.partition()))
+            nodes.replicas(node)
+                    .map(hosted -> hosted.get(leader.partition()))
                     .ifPresent(replica -> replicas.put(node, replica));
         }
         return replicas;

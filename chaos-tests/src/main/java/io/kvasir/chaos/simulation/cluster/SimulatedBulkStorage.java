@@ -26,7 +26,7 @@ import io.kvasir.routing.bulk.LogPage;
 import io.kvasir.routing.bulk.LogRead;
 import io.kvasir.routing.bulk.ScanPage;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,7 +180,7 @@ public abstract class SimulatedBulkStorage implements BulkStorage {
                 }
                 RequestFailure failure =
                         RequestFailure.of(ErrorCode.of(error.getCode()), error.getMessage());
-                if (!RetryRules.mayRetry(failure, Repeat.SAFE)) {
+                if (!RetryRules.mayRetry(failure, Idempotency.SAFE)) {
                     throw failure.toException();
                 }
             }

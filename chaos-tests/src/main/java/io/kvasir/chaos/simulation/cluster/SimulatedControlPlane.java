@@ -125,7 +125,7 @@ public final class SimulatedControlPlane {
         nodes.simulation.when(
                 parent.proposer()
                         .submit(split)
-                        .thenCompose(done -> parent.log().readFence().thenApply(_ -> done)),
+                        .thenCompose(done -> parent.log().readBarrier().thenApply(_ -> done)),
                 done -> nodes.simulation.trace("split of " + parent.partition() + done));
     }
 

@@ -10,25 +10,25 @@ import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.capacity.CapacityMeters;
-import io.kvasir.node.feed.IndexFences;
+import io.kvasir.node.feed.IndexBarriers;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.ProposerMetrics;
-import io.kvasir.node.replica.CopySource;
 import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.ReplicaExport;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.SnapshotSource;
 import io.kvasir.node.replica.SplitSteps;
+import io.kvasir.node.service.ClusterIdCheck;
 import io.kvasir.node.service.DiskReads;
-import io.kvasir.node.service.OwnCluster;
 import io.kvasir.node.service.RequestMetrics;
 import io.kvasir.node.service.StorageService;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.runtime.limit.MemoryLimit;
 import io.kvasir.testkit.simulation.ClusterOptions;
@@ -73,7 +73,7 @@ public final class SimulatedNodes {
     private static final Duration EVENTUAL_BOUND = Duration.ofMillis(500);
     private static final Duration ADD_MEMBER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ADD_MEMBER_INTERVAL = Duration.ofMillis(200);
-    private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MESSAGE_DELAY = Duration.ofMillis(3);
 
     public final Simulation simulation;
@@ -88,7 +88,7 @@ public final class SimulatedNodes {
     private final TreeMap<String, MemoryDisk> disks = new TreeMap<>();
     private final TreeMap<String, Replicas> replicas = new TreeMap<>();
     private final TreeMap<String, StorageService> services = new TreeMap<>();
-    private final TreeMap<String, IndexFences> fences = new TreeMap<>();
+    private final TreeMap<String, IndexBarriers> barriers = new TreeMap<>();
     private final MemoryDisk.Delay flushes;
     private Level level = Level.OF_BUILD;
     private Consumer<Mutation> writeObserver = _ -> {};
@@ -151,9 +151,9 @@ public final class SimulatedNodes {
                         server.member().replica(),
                         disk(server.node()).mount(flushes, server::isRunning),
                         server,
-                        copiesFor(server),
+                        snapshotSourceFor(server),
                         (leader, partition) ->
-                                fence(server.node(), leader.value(), partition)
+                                readBarrier(server.node(), leader.value(), partition)
                                         .thenApply(index -> new LogPosition(0, index)),
                         (message, cause) ->
                                 errors.add(server.node() + ": " + message + ": " + cause),
@@ -161,7 +161,7 @@ public final class SimulatedNodes {
                         new ProposerClock(
                                 clock.nanos(),
                                 clock.wallMillis(),
-                                clock.expirySeconds(),
+                                clock.ttlSeconds(),
                                 clock.isSet(),
                                 new VirtualTimers(simulation)),
                         new ProposerMetrics(new CompositeMeterRegistry()),
@@ -175,7 +175,7 @@ public final class SimulatedNodes {
                 server.node(),
                 new StorageService(
                         running,
-                        new OwnCluster(Optional.empty()),
+                        new ClusterIdCheck(Optional.empty()),
                         new DiskReads(Runnable::run),
                         EVENTUAL_BOUND,
                         // All of them run on one thread.
@@ -185,7 +185,7 @@ public final class SimulatedNodes {
                                 new CompositeMeterRegistry(), simulation::nanoTime, () -> {}),
                         new MemoryLimit(Long.MAX_VALUE),
                         (leader, wanted, nanosMax) ->
-                                fencesOf(server.node()).pass(leader, wanted, nanosMax),
+                                barriersOf(server.node()).pass(leader, wanted, nanosMax),
                         clock.nanos(),
                         () -> Runnable::run));
         return running;
@@ -234,13 +234,13 @@ public final class SimulatedNodes {
         public void onCompleted() {}
     }
 
-    private IndexFences fencesOf(String name) {
-        return fences.getOrDefault(name, (_, _, _) -> CompletableFuture.completedFuture(false));
+    private IndexBarriers barriersOf(String name) {
+        return barriers.getOrDefault(name, (_, _, _) -> CompletableFuture.completedFuture(false));
     }
 
     /// Makes readers of global indexes on a node wait for the given index feeds.
-    public void fenceBy(String name, IndexFences indexes) {
-        fences.put(name, indexes);
+    public void readIndexBy(String name, IndexBarriers indexes) {
+        barriers.put(name, indexes);
     }
 
     /// The initial partition.
@@ -263,7 +263,7 @@ public final class SimulatedNodes {
         return disk;
     }
 
-    private CopySource copiesFor(SimulatedServer receiver) {
+    private SnapshotSource snapshotSourceFor(SimulatedServer receiver) {
         return (node, partition, appliedIndexMin, reader) -> {
             sendSnapshot(reach(receiver, node, partition), appliedIndexMin, reader);
             copies++;
@@ -279,7 +279,8 @@ public final class SimulatedNodes {
     }
 
     /// Takes the whole snapshot first, because the store changes while a reader blocks.
-    static void sendSnapshot(Replica source, long appliedIndexMin, CopySource.ChunkReader reader)
+    static void sendSnapshot(
+            Replica source, long appliedIndexMin, SnapshotSource.ChunkReader reader)
             throws IOException {
         List<ReplicaChunk> chunks = new ArrayList<>();
         if (!ReplicaExport.run(source.store(), appliedIndexMin, chunks::add)) {
@@ -291,9 +292,10 @@ public final class SimulatedNodes {
     }
 
     /// The request and the response are each delayed, and lost if the link is down at that time.
-    private CompletableFuture<Long> fence(String caller, String leader, PartitionId partition) {
+    private CompletableFuture<Long> readBarrier(
+            String caller, String leader, PartitionId partition) {
         CompletableFuture<Long> index = new CompletableFuture<>();
-        simulation.schedule(FENCE_TIMEOUT, () -> lost(index));
+        simulation.schedule(BARRIER_TIMEOUT, () -> lost(index));
         simulation.schedule(
                 MESSAGE_DELAY,
                 () -> {
@@ -303,7 +305,7 @@ public final class SimulatedNodes {
                         return;
                     }
                     simulation.when(
-                            replica.get().log().readFence(),
+                            replica.get().log().readBarrier(),
                             result ->
                                     simulation.schedule(
                                             MESSAGE_DELAY,
@@ -313,8 +315,8 @@ public final class SimulatedNodes {
     }
 
     private void respond(
-            CompletableFuture<Long> index, FenceResult result, String caller, String leader) {
-        if (result instanceof FenceResult.Passed(long applied)
+            CompletableFuture<Long> index, ReadIndexResult result, String caller, String leader) {
+        if (result instanceof ReadIndexResult.Passed(long applied)
                 && cluster.canReach(leader, caller)) {
             index.complete(applied);
         } else {
@@ -341,24 +343,24 @@ public final class SimulatedNodes {
     }
 
     public Optional<Replica> replica(String name, PartitionId partition) {
-        return held(name).map(held -> held.get(partition));
+        return replicas(name).map(replica -> replica.get(partition));
     }
 
     /// All replicas on a node, if the node is running.
-    public Optional<Replicas> held(String name) {
+    public Optional<Replicas> replicas(String name) {
         return Optional.ofNullable(replicas.get(name)).filter(_ -> isRunning(name));
     }
 
     /// Runs an action on the replicas of each running node.
     public void onEachNode(Consumer<Replicas> action) {
-        names.forEach(name -> held(name).ifPresent(action));
+        names.forEach(name -> replicas(name).ifPresent(action));
     }
 
     /// The replicas of all partitions that consider themselves leaders.
     public List<Replica> leaders() {
         return names.stream()
-                .flatMap(name -> held(name).stream())
-                .flatMap(held -> held.all().stream())
+                .flatMap(name -> replicas(name).stream())
+                .flatMap(hosted -> hosted.all().stream())
                 .filter(replica -> replica.leadership().ready())
                 .toList();
     }

@@ -88,7 +88,7 @@ public final class BackupRun extends TransactionScenario {
             Caller.anonymous("simulation", Deadline.after(1, TimeUnit.DAYS));
 
     /// Not an exception, so that no handler cleans up after it.
-    private static final class Death extends Error {
+    private static final class Crash extends Error {
         private static final long serialVersionUID = 1L;
     }
 
@@ -287,7 +287,7 @@ public final class BackupRun extends TransactionScenario {
             faults.inject(random);
         }
         if (chance(0.002)) {
-            throw new Death();
+            throw new Crash();
         }
         if (!isPaused && chance(0.002)) {
             simulation.trace("a worker pauses");
@@ -353,7 +353,7 @@ public final class BackupRun extends TransactionScenario {
     private void attempt(Runnable action) {
         try {
             action.run();
-        } catch (Death | UncheckedIOException | RequestFailedException e) {
+        } catch (Crash | UncheckedIOException | RequestFailedException e) {
             simulation.trace("failed: " + e);
         } catch (CorruptArchiveException e) {
             violations.add(e.toString());

@@ -144,11 +144,11 @@ final class SimulatedRouter {
         }
         switch (protocol) {
             case Protocol.Done<T>(T value) -> end.accept(value);
-            case Protocol.Ask<T> ask ->
-                    ask(
-                            ask,
+            case Protocol.Send<T> send ->
+                    request(
+                            send,
                             deadline,
-                            outcomes -> run(ask.following().apply(outcomes), deadline, end));
+                            outcomes -> run(send.following().apply(outcomes), deadline, end));
             case Protocol.Read<T> read ->
                     new SimulatedRead(
                                     this,
@@ -167,15 +167,15 @@ final class SimulatedRouter {
             }
             case Protocol.Now<T> now ->
                     run(now.following().apply(simulation.nanoTime()), deadline, end);
-            case Protocol.Aside<T> aside -> {
+            case Protocol.Background<T> background -> {
                 simulation.scheduleNanos(
                         scenario.routerFaults.backgroundDelayNanos(),
                         () ->
                                 run(
-                                        aside.aside(),
+                                        background.background(),
                                         simulation.nanoTime() + CLEAN_UP_NANOS,
                                         done -> {}));
-                run(aside.following(), deadline, end);
+                run(background.following(), deadline, end);
             }
             case Protocol.First<T> first -> {
                 boolean[] resumed = {false};
@@ -192,17 +192,20 @@ final class SimulatedRouter {
         }
     }
 
-    private void ask(Protocol.Ask<?> ask, long deadline, Consumer<List<List<StepOutcome>>> done) {
+    private void request(
+            Protocol.Send<?> send, long deadline, Consumer<List<List<StepOutcome>>> done) {
         long until =
-                ask.within() == Within.CLEAN_UP ? simulation.nanoTime() + CLEAN_UP_NANOS : deadline;
+                send.within() == Within.CLEAN_UP
+                        ? simulation.nanoTime() + CLEAN_UP_NANOS
+                        : deadline;
         List<List<StepOutcome>> outcomes = new ArrayList<>();
-        ask.steps().forEach(step -> outcomes.add(List.of()));
-        int[] open = {ask.steps().size()};
-        for (int i = 0; i < ask.steps().size(); i++) {
+        send.steps().forEach(step -> outcomes.add(List.of()));
+        int[] open = {send.steps().size()};
+        for (int i = 0; i < send.steps().size(); i++) {
             int at = i;
             new SimulatedStep(
                             this,
-                            ask.steps().get(i),
+                            send.steps().get(i),
                             until,
                             results -> {
                                 outcomes.set(at, results);

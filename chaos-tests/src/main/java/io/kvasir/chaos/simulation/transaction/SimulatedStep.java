@@ -11,7 +11,7 @@ import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.StepPart;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +93,7 @@ final class SimulatedStep extends SimulatedCalls<StepOutcome> {
         for (int i = 0; i < group.size(); i++) {
             end(
                     group.get(i),
-                    new StepOutcome.Answered(
+                    new StepOutcome.Responded(
                             response,
                             i < response.getActionsCount()
                                     ? Optional.of(response.getActions(i))
@@ -107,7 +107,7 @@ final class SimulatedStep extends SimulatedCalls<StepOutcome> {
         }
 
         if (failure.throttling().isPresent()
-                || !RetryRules.mayRetry(failure, Repeat.SAFE)
+                || !RetryRules.mayRetry(failure, Idempotency.SAFE)
                 || !retry(group)) {
             group.forEach(i -> fail(i, failure));
         }

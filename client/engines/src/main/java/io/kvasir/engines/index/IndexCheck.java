@@ -84,8 +84,8 @@ public final class IndexCheck {
     /// @param read the number of items and entries read
     /// @param differences at most slightly more than `DIFFERENCES_MAX`
     /// @param unsettled the number of mismatched items that kept changing, so could not be judged
-    public record Found(long read, List<Difference> differences, long unsettled) {
-        public Found {
+    public record Result(long read, List<Difference> differences, long unsettled) {
+        public Result {
             differences = List.copyOf(differences);
         }
     }
@@ -109,12 +109,12 @@ public final class IndexCheck {
     }
 
     /// Call at most once.
-    public Found run() {
+    public Result run() {
         Scan scan = Scan.of(table.name()).limit(PAGE_ITEMS).strong();
         walk(scan, this::findEntries);
         walk(scan.index(view.index().name()), this::findItems);
         settle();
-        return new Found(read(), differences, unsettled.get());
+        return new Result(read(), differences, unsettled.get());
     }
 
     private void walk(Scan scan, Consumer<List<Item>> look) {
@@ -252,12 +252,12 @@ public final class IndexCheck {
         }
     }
 
-    private interface Look<T> {
+    private interface Probe<T> {
         void at(T one) throws InterruptedException;
     }
 
     /// Processes all elements concurrently.
-    private static <T> void each(List<T> all, Look<T> look) {
+    private static <T> void each(List<T> all, Probe<T> look) {
         ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
         try {
             List<Future<?>> looks = new ArrayList<>();

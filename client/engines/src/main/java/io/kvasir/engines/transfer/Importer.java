@@ -241,7 +241,7 @@ final class Importer {
                 boolean same =
                         undone.write() instanceof BatchWrite.Put put && put.item() == record.item();
                 if (same) {
-                    refused(full, record, undone.reason());
+                    rejected(full, record, undone.reason());
                 }
             }
         }
@@ -252,11 +252,11 @@ final class Importer {
             var _ = client.put(PutItem.into(table, record.item()).timeout(timeout));
             acknowledged(full, 1);
         } catch (KvasirException e) {
-            refused(full, record, e);
+            rejected(full, record, e);
         }
     }
 
-    private void refused(Batch full, Put record, KvasirException reason) {
+    private void rejected(Batch full, Put record, KvasirException reason) {
         boolean itsOwnFault =
                 reason.code() == ErrorCode.INVALID_ARGUMENT
                         || reason.code() == ErrorCode.ITEM_TOO_LARGE;

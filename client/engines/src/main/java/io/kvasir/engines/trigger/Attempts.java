@@ -23,24 +23,24 @@ public record Attempts(Target target, int max, Duration pause, Consumer<String> 
     /// @param holdsLease checked before each attempt, and before a refusal is returned
     /// @return the last refusal; empty if the whole event is processed
     /// @throws InterruptedException also if the lease is lost
-    Optional<Delivery.Refused> deliver(Event event, int times, BooleanSupplier holdsLease)
+    Optional<Delivery.Rejected> deliver(Event event, int times, BooleanSupplier holdsLease)
             throws InterruptedException {
-        int refusals = 0;
+        int rejections = 0;
         for (int failures = 0; ; failures++) {
             require(holdsLease);
             switch (target.deliver(event)) {
                 case Delivery.Done _ -> {
                     return Optional.empty();
                 }
-                case Delivery.Refused refused -> {
-                    log.accept(refused.reason());
-                    if (refused.processed() > 0) {
+                case Delivery.Rejected rejected -> {
+                    log.accept(rejected.reason());
+                    if (rejected.processed() > 0) {
                         backOff(0);
-                        return Optional.of(refused);
+                        return Optional.of(rejected);
                     }
-                    if (++refusals >= times) {
+                    if (++rejections >= times) {
                         require(holdsLease);
-                        return Optional.of(refused);
+                        return Optional.of(rejected);
                     }
                 }
                 case Delivery.Unreachable unreachable ->

@@ -94,7 +94,7 @@ public final class HttpTarget implements Target, AutoCloseable {
                 String reason = address.getAuthority() + " responded with status " + status;
                 return UNAVAILABLE_STATUSES.contains(status)
                         ? new Delivery.Unreachable(reason)
-                        : new Delivery.Refused(reason);
+                        : new Delivery.Rejected(reason);
             }
             var response = exchange.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             return outcome(response, body.toString(UTF_8), event);
@@ -124,12 +124,12 @@ public final class HttpTarget implements Target, AutoCloseable {
         Optional<String> error =
                 LambdaResponse.functionError(body).or(() -> header.map(LambdaResponse::excerpt));
         return error.isPresent()
-                ? new Delivery.Refused("function error: " + error.get())
+                ? new Delivery.Rejected("function error: " + error.get())
                 : LambdaResponse.outcome(body, event.sequenceNumbers());
     }
 
     private Delivery timedOut() {
-        return new Delivery.Refused(
+        return new Delivery.Rejected(
                 address.getAuthority()
                         + " sent no complete response within the time limit of "
                         + timeLimit.toMillis()

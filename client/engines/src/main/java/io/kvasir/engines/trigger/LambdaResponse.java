@@ -62,12 +62,12 @@ final class LambdaResponse {
         LambdaResponse response = new LambdaResponse(sequenceNumbers);
         response.scan(unquoted(output));
         if (response.violation.isPresent()) {
-            return new Delivery.Refused(
+            return new Delivery.Rejected(
                     "invalid partial batch response: " + response.violation.get());
         }
         return response.firstFailed.isEmpty()
                 ? Target.DONE
-                : new Delivery.Refused(
+                : new Delivery.Rejected(
                         FAILURES
                                 + " names sequence number "
                                 + sequenceNumbers.get(response.firstFailed.getAsInt()),

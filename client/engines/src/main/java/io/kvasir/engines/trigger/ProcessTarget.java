@@ -48,7 +48,7 @@ public record ProcessTarget(
         try {
             var _ = Thread.ofVirtual().start(() -> write(event.json(), process));
             if (!process.waitFor(timeLimit.toMillis(), TimeUnit.MILLISECONDS)) {
-                return new Delivery.Refused(
+                return new Delivery.Rejected(
                         "the command exceeded the time limit of " + timeLimit.toMillis() + " ms");
             }
         } finally {
@@ -77,7 +77,7 @@ public record ProcessTarget(
         return missing.isPresent()
                 ? new Delivery.Unreachable(
                         reason + ": " + missing.get() + " is missing or unreadable")
-                : new Delivery.Refused(reason);
+                : new Delivery.Rejected(reason);
     }
 
     /// The command need not read the whole event.

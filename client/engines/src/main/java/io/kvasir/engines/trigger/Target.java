@@ -19,8 +19,8 @@ public interface Target {
         ///
         /// @param firstFailed index of the first record that a partial batch response named; all
         ///   records before it are processed. Empty if the whole batch failed
-        record Refused(String reason, OptionalInt firstFailed) implements Delivery {
-            Refused(String reason) {
+        record Rejected(String reason, OptionalInt firstFailed) implements Delivery {
+            Rejected(String reason) {
                 this(reason, OptionalInt.empty());
             }
 

@@ -38,7 +38,7 @@ public final class Trigger {
     private final FailedChanges failed;
     private final Function<TakenChanges, EventFormat> formats;
     private final AtomicLong processed = new AtomicLong();
-    private final AtomicLong setAside = new AtomicLong();
+    private final AtomicLong deadLettered = new AtomicLong();
 
     /// @param formats returns the event format of a batch
     public Trigger(
@@ -52,8 +52,8 @@ public final class Trigger {
         return processed.get();
     }
 
-    public long setAside() {
-        return setAside.get();
+    public long deadLettered() {
+        return deadLettered.get();
     }
 
     /// Runs until this thread is interrupted or a member fails.
@@ -163,7 +163,7 @@ public final class Trigger {
         failed.redeliver(event -> {
             Optional<String> reason =
                     attempts.deliver(event, attempts.max(), () -> true)
-                            .map(Delivery.Refused::reason);
+                            .map(Delivery.Rejected::reason);
             if (reason.isPresent()) {
                 attempts.log()
                         .accept(
@@ -187,17 +187,17 @@ public final class Trigger {
                             format.event(changes),
                             changes.stream().map(TakenChange::sequenceNumber).toList());
             int times = isBisected && size > 1 ? 1 : attempts.max();
-            Delivery.Refused refused = attempts.deliver(event, times, holdsLease).orElse(null);
-            if (refused == null) {
+            Delivery.Rejected rejected = attempts.deliver(event, times, holdsLease).orElse(null);
+            if (rejected == null) {
                 processed.addAndGet(size);
-            } else if (refused.processed() > 0) {
-                processed.addAndGet(refused.processed());
-                pending.push(changes.subList(refused.processed(), size));
+            } else if (rejected.processed() > 0) {
+                processed.addAndGet(rejected.processed());
+                pending.push(changes.subList(rejected.processed(), size));
             } else if (size == 1) {
-                deadLetter(format, changes.getFirst(), refused.reason());
+                deadLetter(format, changes.getFirst(), rejected.reason());
             } else {
                 // A change that the receiver named is isolated at once.
-                int cut = refused.firstFailed().isPresent() ? 1 : size / 2;
+                int cut = rejected.firstFailed().isPresent() ? 1 : size / 2;
                 pending.push(changes.subList(cut, size));
                 pending.push(changes.subList(0, cut));
                 isBisected = true;
@@ -216,7 +216,7 @@ public final class Trigger {
                         reason,
                         Instant.now()),
                 format.event(List.of(taken)));
-        setAside.incrementAndGet();
+        deadLettered.incrementAndGet();
         attempts.log()
                 .accept(
                         "dead-lettered %s of %s, sequence number %s: %s; list such changes with `%s`"

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void roundTripsACheckpoint() {
-        Path file = folder.resolve("x.checkpoint");
+        Path file = directory.resolve("x.checkpoint");
         Checkpoint checkpoint = new Checkpoint("T", "f (3 bytes)", 42, 40, 2);
 
         checkpoint.write(file);
@@ -25,7 +25,7 @@ class CheckpointTest {
 
     @Test
     void rejectsACheckpointOfAnotherFileOrTable() {
-        Path file = folder.resolve("x.checkpoint");
+        Path file = directory.resolve("x.checkpoint");
         new Checkpoint("T", "f (3 bytes)", 42, 40, 2).write(file);
 
         assertThatThrownBy(() -> Checkpoint.read(file, "T", "f (4 bytes)"))
@@ -37,7 +37,7 @@ class CheckpointTest {
 
     @Test
     void ignoresALegacyLineCheckpoint() throws IOException {
-        Path file = folder.resolve("x.checkpoint");
+        Path file = directory.resolve("x.checkpoint");
         Files.writeString(
                 file,
                 "{\"table\":\"T\",\"source\":\"f\",\"line\":42,\"imported\":40,\"rejected\":2}");
@@ -47,7 +47,7 @@ class CheckpointTest {
 
     @Test
     void returnsEmptyWithoutAFile() {
-        assertThat(Checkpoint.read(folder.resolve("none"), "T", "f")).isEmpty();
+        assertThat(Checkpoint.read(directory.resolve("none"), "T", "f")).isEmpty();
     }
 
     @Test

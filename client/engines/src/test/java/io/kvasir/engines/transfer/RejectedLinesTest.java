@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RejectedLinesTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void createsNoFileWithoutRejections() {
-        Path file = folder.resolve("rejected.jsonl");
+        Path file = directory.resolve("rejected.jsonl");
         new RejectedLines(file, 0).close();
 
         assertThat(file).doesNotExist();
@@ -22,7 +22,7 @@ class RejectedLinesTest {
 
     @Test
     void resumeKeepsEntriesBeforeTheCheckpoint() throws IOException {
-        Path file = folder.resolve("rejected.jsonl");
+        Path file = directory.resolve("rejected.jsonl");
         try (RejectedLines rejected = new RejectedLines(file, 0)) {
             rejected.add(3, 1, "no \"key\"", "{}");
             rejected.add(9, 1, "later", "{}");

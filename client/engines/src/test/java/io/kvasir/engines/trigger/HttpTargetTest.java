@@ -71,11 +71,11 @@ class HttpTargetTest {
         return deliver("http", LONG, socket -> respond(socket, response));
     }
 
-    private static void assertRefused(Delivery delivery, String reason) {
+    private static void assertRejected(Delivery delivery, String reason) {
         assertThat(delivery)
                 .isInstanceOfSatisfying(
-                        Delivery.Refused.class,
-                        refused -> assertThat(refused.reason()).contains(reason));
+                        Delivery.Rejected.class,
+                        rejected -> assertThat(rejected.reason()).contains(reason));
     }
 
     @Test
@@ -85,18 +85,18 @@ class HttpTargetTest {
 
     @Test
     void honoursLambdasFailureResponses() throws Exception {
-        assertRefused(withResponse(OK + "x-amz-function-error: Unhandled\r\n\r\n{}"), "Unhandled");
-        assertRefused(withResponse(OK + "\r\n{\"errorType\":\"KeyError\"}"), "KeyError");
-        assertRefused(
+        assertRejected(withResponse(OK + "x-amz-function-error: Unhandled\r\n\r\n{}"), "Unhandled");
+        assertRejected(withResponse(OK + "\r\n{\"errorType\":\"KeyError\"}"), "KeyError");
+        assertRejected(
                 withResponse(OK + "\r\n{\"batchItemFailures\":[{\"itemIdentifier\":\"12\"}]}"),
                 "sequence number 12");
-        assertRefused(withResponse("HTTP/1.1 500 Oops\r\n\r\n"), "status 500");
+        assertRejected(withResponse("HTTP/1.1 500 Oops\r\n\r\n"), "status 500");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", PARTIAL_BODY})
     void timeLimitEndsAStalledResponse(String start) throws Exception {
-        assertRefused(
+        assertRejected(
                 deliver(
                         "http",
                         SHORT,
@@ -109,7 +109,7 @@ class HttpTargetTest {
 
     @Test
     void timeLimitEndsAnEndlessBody() throws Exception {
-        assertRefused(
+        assertRejected(
                 deliver(
                         "http",
                         SHORT,

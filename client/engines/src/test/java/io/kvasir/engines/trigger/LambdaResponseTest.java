@@ -57,8 +57,8 @@ class LambdaResponseTest {
     void failsFromTheLowestSequenceNumber(String output) {
         assertThat(outcome(output))
                 .isInstanceOfSatisfying(
-                        Delivery.Refused.class,
-                        refused -> assertThat(refused.firstFailed()).hasValue(1));
+                        Delivery.Rejected.class,
+                        rejected -> assertThat(rejected.firstFailed()).hasValue(1));
     }
 
     @ParameterizedTest
@@ -84,10 +84,10 @@ class LambdaResponseTest {
     void failsTheWholeBatchOnAnInvalidResponse(String output) {
         assertThat(outcome(output))
                 .isInstanceOfSatisfying(
-                        Delivery.Refused.class,
-                        refused -> {
-                            assertThat(refused.firstFailed()).isEmpty();
-                            assertThat(refused.reason())
+                        Delivery.Rejected.class,
+                        rejected -> {
+                            assertThat(rejected.firstFailed()).isEmpty();
+                            assertThat(rejected.reason())
                                     .startsWith("invalid partial batch response: ");
                         });
     }

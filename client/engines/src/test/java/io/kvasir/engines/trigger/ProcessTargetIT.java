@@ -40,8 +40,8 @@ class ProcessTargetIT {
     private static void assertProcessed(Delivery delivery, int records) {
         assertThat(delivery)
                 .isInstanceOfSatisfying(
-                        Delivery.Refused.class,
-                        refused -> assertThat(refused.processed()).isEqualTo(records));
+                        Delivery.Rejected.class,
+                        rejected -> assertThat(rejected.processed()).isEqualTo(records));
     }
 
     @Test

@@ -23,7 +23,7 @@ public final class BackupCatalog {
     private static final Pattern ID = Pattern.compile("\\d{14}-[0-9a-f]{8}");
     private static final Pattern ENTRY =
             Pattern.compile("(" + ID + ")/(?:manifest|complete|deleted-([0-9a-f]{16}))");
-    private static final Duration TOMBSTONE_LIFE = Duration.ofDays(7);
+    private static final Duration TOMBSTONE_LIFETIME = Duration.ofDays(7);
 
     private final BackupStore archive;
 
@@ -117,7 +117,7 @@ public final class BackupCatalog {
             String deletedAt = entry.group(2);
             if (deletedAt != null
                     && nowMs - HexFormat.fromHexDigitsToLong(deletedAt)
-                            > TOMBSTONE_LIFE.toMillis()) {
+                            > TOMBSTONE_LIFETIME.toMillis()) {
                 purge(entry.group(1));
                 archive.delete(ROOT + entry.group());
             }

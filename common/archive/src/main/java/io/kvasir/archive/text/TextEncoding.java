@@ -38,9 +38,9 @@ public record TextEncoding(Charset charset, int markBytes) {
     /// @param named the encoding that the user specified
     /// @throws InvalidArgumentException if the encoding is undetectable, or contradicts `named`
     public static TextEncoding of(byte[] head, boolean isWhole, Optional<Charset> named) {
-        Optional<TextEncoding> told = marked(head).or(() -> ofZeros(head));
-        if (told.isPresent()) {
-            String name = told.get().charset.name();
+        Optional<TextEncoding> reported = marked(head).or(() -> ofZeros(head));
+        if (reported.isPresent()) {
+            String name = reported.get().charset.name();
             if (named.isPresent() && !name.startsWith(named.get().name())) {
                 throw new InvalidArgumentException(
                         "the first bytes show that the text is "
@@ -48,7 +48,7 @@ public record TextEncoding(Charset charset, int markBytes) {
                                 + ", not "
                                 + named.get().name());
             }
-            return told.get();
+            return reported.get();
         }
         if (named.isPresent()) {
             return new TextEncoding(named.get(), 0);

@@ -9,8 +9,8 @@ import io.kvasir.formats.source.ImportSource.Format;
 import io.kvasir.formats.source.TableLayout.Column;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
-import io.kvasir.model.item.BrokenText;
 import io.kvasir.model.item.Decimal;
+import io.kvasir.model.item.UnpairedSurrogates;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -247,7 +247,7 @@ final class CellValues {
 
     private static AttributeValue json(Column column, String text) {
         AttributeValue value = JsonItems.readValue(text);
-        BrokenText.refuse(column.name(), value);
+        UnpairedSurrogates.reject(column.name(), value);
         return value;
     }
 

@@ -38,7 +38,7 @@ public final class OpenedSource implements RecordSource, Closeable {
         SourceBytes bytes = SourceBytes.open(source.file());
         try {
             Head head = Head.of(bytes.content(), source.file().isEmpty());
-            UnsupportedFormat.refuse(head.bytes());
+            UnsupportedFormat.reject(head.bytes());
             TextEncoding encoding =
                     TextEncoding.of(head.bytes(), head.isWhole(), source.encoding());
             FormatDetector detector =

@@ -117,8 +117,8 @@ final class SourceBytes implements Closeable {
         if (isWhole) {
             verifyGzip(new ByteArrayInputStream(start));
         }
-        InputStream held = new ByteArrayInputStream(start);
-        InputStream all = isWhole ? held : new SequenceInputStream(held, stored);
+        InputStream stream = new ByteArrayInputStream(start);
+        InputStream all = isWhole ? stream : new SequenceInputStream(stream, stored);
         SourceBytes bytes = new SourceBytes(StrictGzipStream.of(all), stored, 0, "gzip", stored);
         bytes.verified = isWhole;
         return bytes;

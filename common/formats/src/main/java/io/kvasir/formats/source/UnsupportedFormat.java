@@ -44,7 +44,7 @@ enum UnsupportedFormat {
 
     /// @param head the first bytes of a file
     /// @throws InvalidArgumentException if the file has one of these formats
-    static void refuse(byte[] head) {
+    static void reject(byte[] head) {
         for (UnsupportedFormat file : values()) {
             int end = Math.min(head.length, file.offset + MAGIC_BYTES_MAX);
             if (end > file.offset

@@ -38,7 +38,7 @@ public record WorkbenchModel(List<WorkbenchTable> tables) {
         }
         try (SourceBytes bytes = SourceBytes.open(source.file())) {
             Head head = Head.of(bytes.content(), false);
-            UnsupportedFormat.refuse(head.bytes());
+            UnsupportedFormat.reject(head.bytes());
             TextEncoding encoding =
                     TextEncoding.of(head.bytes(), head.isWhole(), source.encoding());
             String start = head.text(encoding);

@@ -29,9 +29,9 @@ record InputFile(
         List<String> columns) {
     static final KeySchema KEY = KeySchema.of("id", KeyType.S);
 
-    static InputFile of(Path folder, String name, byte[] content) throws IOException {
+    static InputFile of(Path directory, String name, byte[] content) throws IOException {
         return new InputFile(
-                Files.write(folder.resolve(name), content),
+                Files.write(directory.resolve(name), content),
                 Map.of(),
                 null,
                 null,
@@ -41,8 +41,8 @@ record InputFile(
                 List.of());
     }
 
-    static InputFile of(Path folder, String name, String content) throws IOException {
-        return of(folder, name, content.getBytes(StandardCharsets.UTF_8));
+    static InputFile of(Path directory, String name, String content) throws IOException {
+        return of(directory, name, content.getBytes(StandardCharsets.UTF_8));
     }
 
     InputFile type(String column, String type) {

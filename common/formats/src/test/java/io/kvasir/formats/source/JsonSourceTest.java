@@ -23,7 +23,7 @@ class JsonSourceTest {
     private static final Item BOLT = item("id", "A1", "name", "Bolt");
     private static final Item NUT = item("id", "A2", "name", "Nut");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @ParameterizedTest
     @ValueSource(
@@ -200,7 +200,7 @@ class JsonSourceTest {
                         .getBytes(StandardCharsets.UTF_8);
         text[19] = (byte) 0xfc;
 
-        Read lines = InputFile.of(folder, "parts.jsonl", text).encoding("UTF-8").read();
+        Read lines = InputFile.of(directory, "parts.jsonl", text).encoding("UTF-8").read();
 
         assertThat(lines.records()).hasSize(3);
         assertThat(lines.bad().getFirst())
@@ -208,6 +208,6 @@ class JsonSourceTest {
     }
 
     private InputFile json(String text) throws IOException {
-        return InputFile.of(folder, "parts.json", text.replace('\'', '"'));
+        return InputFile.of(directory, "parts.json", text.replace('\'', '"'));
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SourceBytesTest {
     private static final String LINES = "{\"Item\":{\"id\":{\"S\":\"A1\"}}}\n";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void allMembersOfAGzipFileAreRead() throws IOException {
@@ -36,7 +36,7 @@ class SourceBytesTest {
         all.write(gzip(LINES));
         all.write(gzip(LINES.replace("A1", "A2")));
 
-        Read read = InputFile.of(folder, "export.json.gz", all.toByteArray()).read();
+        Read read = InputFile.of(directory, "export.json.gz", all.toByteArray()).read();
 
         assertThat(read.items()).containsExactly(item("id", "A1"), item("id", "A2"));
         assertThat(read.description()).isEqualTo("JSON Lines, UTF-8, gzip");
@@ -46,7 +46,7 @@ class SourceBytesTest {
     void measuresProgressInFileBytes() throws IOException {
         byte[] packed = gzip(LINES.repeat(1000));
         try (OpenedSource source =
-                InputFile.of(folder, "export.json.gz", packed).open(InputFile.KEY)) {
+                InputFile.of(directory, "export.json.gz", packed).open(InputFile.KEY)) {
             while (source.next().isPresent()) {
                 assertThat(source.bytesRead()).isPositive();
             }
@@ -90,7 +90,10 @@ class SourceBytesTest {
         broken[0] = 0;
 
         assertCorrupt("a.gz", concat(gzip(LINES), broken));
-        assertThat(InputFile.of(folder, "a.gz", concat(gzip(LINES), new byte[512])).read().items())
+        assertThat(
+                        InputFile.of(directory, "a.gz", concat(gzip(LINES), new byte[512]))
+                                .read()
+                                .items())
                 .hasSize(1);
     }
 
@@ -109,16 +112,16 @@ class SourceBytesTest {
     @Test
     void textIsNotTakenForAnArchive() throws IOException {
         assertThat(
-                        InputFile.of(folder, "a.csv", "id\n" + "x".repeat(253) + "mustard\n")
+                        InputFile.of(directory, "a.csv", "id\n" + "x".repeat(253) + "mustard\n")
                                 .read()
                                 .items())
                 .hasSize(1);
-        assertThat(InputFile.of(folder, "a.csv", "id\nx1AY&SY\n").read().items()).hasSize(1);
-        assertRefused(concat(new byte[257], "ustar  \0".getBytes(StandardCharsets.UTF_8)), "tar");
+        assertThat(InputFile.of(directory, "a.csv", "id\nx1AY&SY\n").read().items()).hasSize(1);
+        assertRejected(concat(new byte[257], "ustar  \0".getBytes(StandardCharsets.UTF_8)), "tar");
     }
 
     private void assertCorrupt(String name, byte[] content) {
-        assertThatThrownBy(() -> InputFile.of(folder, name, content).open(InputFile.KEY).close())
+        assertThatThrownBy(() -> InputFile.of(directory, name, content).open(InputFile.KEY).close())
                 .as("%s of %d bytes", name, content.length)
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("truncated or corrupt");
@@ -132,16 +135,16 @@ class SourceBytesTest {
     void theOnlyFileOfAZipArchiveIsRead() throws IOException {
         byte[] mac = zip("parts.csv", "id\nA1\n", "__MACOSX/._parts.csv", "x");
 
-        Read read = InputFile.of(folder, "parts.zip", mac).read();
+        Read read = InputFile.of(directory, "parts.zip", mac).read();
 
         assertThat(read.items()).containsExactly(item("id", "A1"));
     }
 
     @Test
     void rejectsMultiFileArchivesAndWorkbooksWithAdvice() {
-        assertRefused(zip("a.csv", "id\n", "b.csv", "id\n"), "2 files", "a.csv, b.csv");
-        assertRefused(zip("[Content_Types].xml", "", "xl/workbook.xml", ""), "CSV UTF-8");
-        assertRefused(zip("mimetype", "", "content.xml", ""), "CSV UTF-8");
+        assertRejected(zip("a.csv", "id\n", "b.csv", "id\n"), "2 files", "a.csv, b.csv");
+        assertRejected(zip("[Content_Types].xml", "", "xl/workbook.xml", ""), "CSV UTF-8");
+        assertRejected(zip("mimetype", "", "content.xml", ""), "CSV UTF-8");
     }
 
     @ParameterizedTest
@@ -155,18 +158,18 @@ class SourceBytesTest {
         "24696f6e5f315f30207b4974656d3a, DynamoDB JSON",
     })
     void rejectsUnsupportedFormatsWithAdvice(String first, String part) {
-        assertRefused(HexFormat.of().parseHex(first), part);
+        assertRejected(HexFormat.of().parseHex(first), part);
     }
 
     @Test
     void rejectsADirectory() {
-        assertThatThrownBy(() -> SourceBytes.open(Optional.of(folder)))
+        assertThatThrownBy(() -> SourceBytes.open(Optional.of(directory)))
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContaining("is a directory");
     }
 
-    private void assertRefused(byte[] content, String... parts) {
-        assertThatThrownBy(() -> InputFile.of(folder, "parts", content).read())
+    private void assertRejected(byte[] content, String... parts) {
+        assertThatThrownBy(() -> InputFile.of(directory, "parts", content).read())
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContainingAll(parts);
     }

@@ -25,7 +25,7 @@ class TableSourceTest {
     private static final Item BOLT = item("id", "A1", "name", "Bolt");
     private static final Item NUT = item("id", "A2", "name", "Nut");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void theFirstLineNamesTheAttributesAndEmptyCellsAreAbsent() throws IOException {
@@ -138,15 +138,15 @@ class TableSourceTest {
 
     @Test
     void rejectsFileWideProblemsBeforeTheFirstRecord() throws IOException {
-        assertRefused(csv("id,qty\nA1,10\n").type("Qty", "N"), "unknown column Qty", "id, qty");
-        assertRefused(csv("id,qty\nA1,10\n").type("id", "N"), "id", "type S, not N");
-        assertRefused(csv("ID2;name\nA1;Bolt\n"), "names the key id", "ID2, name");
-        assertRefused(csv("id,a,a\n1,2,3\n"), "line 1", "column a twice");
-        assertRefused(csv(",id,name\n0,A1,Bolt\n"), "line 2", "cell 1 is '0'");
-        assertRefused(csv("A1,id\nid,x\n"), "names the key id and song");
+        assertRejected(csv("id,qty\nA1,10\n").type("Qty", "N"), "unknown column Qty", "id, qty");
+        assertRejected(csv("id,qty\nA1,10\n").type("id", "N"), "id", "type S, not N");
+        assertRejected(csv("ID2;name\nA1;Bolt\n"), "names the key id", "ID2, name");
+        assertRejected(csv("id,a,a\n1,2,3\n"), "line 1", "column a twice");
+        assertRejected(csv(",id,name\n0,A1,Bolt\n"), "line 2", "cell 1 is '0'");
+        assertRejected(csv("A1,id\nid,x\n"), "names the key id and song");
     }
 
-    private void assertRefused(InputFile file, String... parts) {
+    private void assertRejected(InputFile file, String... parts) {
         KeySchema key =
                 parts[0].contains("song")
                         ? KeySchema.of("id", KeyType.S, "song", KeyType.S)
@@ -158,9 +158,9 @@ class TableSourceTest {
 
     @Test
     void ambiguousNumbersRequireADecimalSign() throws IOException {
-        assertRefused(csv("id;n\nA1;12,5\n").type("n", "N"), "line 2, column n", "--decimal-sign");
-        assertRefused(csv("id;n\nA1;1.234\n").type("n", "N"), "1.234", "--decimal-sign");
-        assertRefused(csv("id,n\nA1,\"1,234\"\n").type("n", "N"), "1,234", "--decimal-sign");
+        assertRejected(csv("id;n\nA1;12,5\n").type("n", "N"), "line 2, column n", "--decimal-sign");
+        assertRejected(csv("id;n\nA1;1.234\n").type("n", "N"), "1.234", "--decimal-sign");
+        assertRejected(csv("id,n\nA1,\"1,234\"\n").type("n", "N"), "1,234", "--decimal-sign");
 
         assertThat(numbers("1.234;0.5", '.')).containsExactly("1.234", "0.5");
         assertThat(numbers("1.234;0,5", ',')).containsExactly("1234", "0.5");
@@ -186,6 +186,6 @@ class TableSourceTest {
     }
 
     private InputFile csv(String text) throws IOException {
-        return InputFile.of(folder, "parts.csv", text);
+        return InputFile.of(directory, "parts.csv", text);
     }
 }

@@ -22,14 +22,14 @@ class TextEncodingTest {
     private static final String TEXT = "id,city\nA1,Köln\nA2,Łódź\n";
     private static final Item COLOGNE = item("id", "A1", "city", "Köln");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
     void detectsEncodingFromByteOrderMark(String name) throws IOException {
         byte[] text = ("\uFEFF" + TEXT).getBytes(Charset.forName(name));
 
-        assertThat(InputFile.of(folder, "a.csv", text).read().items())
+        assertThat(InputFile.of(directory, "a.csv", text).read().items())
                 .containsExactly(COLOGNE, item("id", "A2", "city", "Łódź"));
     }
 
@@ -37,7 +37,7 @@ class TextEncodingTest {
     @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
     void detectsUtf16WithoutByteOrderMark(String name) throws IOException {
         assertThat(
-                        InputFile.of(folder, "a.csv", TEXT.getBytes(Charset.forName(name)))
+                        InputFile.of(directory, "a.csv", TEXT.getBytes(Charset.forName(name)))
                                 .read()
                                 .items())
                 .hasSize(2)
@@ -47,7 +47,7 @@ class TextEncodingTest {
     @Test
     void requiresOtherEncodingsToBeSpecified() throws IOException {
         byte[] text = TEXT.replace("Łódź", "ó").getBytes(Charset.forName("windows-1252"));
-        InputFile file = InputFile.of(folder, "a.csv", text);
+        InputFile file = InputFile.of(directory, "a.csv", text);
 
         assertThatThrownBy(file::read)
                 .isInstanceOf(InvalidArgumentException.class)
@@ -62,11 +62,11 @@ class TextEncodingTest {
     void rejectsAnEncodingThatContradictsTheFirstBytes() throws IOException {
         byte[] text = ("\uFEFF" + TEXT).getBytes(StandardCharsets.UTF_16LE);
 
-        assertThatThrownBy(
-                        () -> InputFile.of(folder, "a.csv", text).encoding("windows-1252").read())
+        assertThatThrownBy(() ->
+                        InputFile.of(directory, "a.csv", text).encoding("windows-1252").read())
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContainingAll("UTF-16LE", "not windows-1252");
-        assertThat(InputFile.of(folder, "a.csv", text).encoding("UTF-16").read().items())
+        assertThat(InputFile.of(directory, "a.csv", text).encoding("UTF-16").read().items())
                 .hasSize(2);
     }
 
@@ -84,7 +84,7 @@ class TextEncodingTest {
                 .forEach(all::appendCodePoint);
         String text = all.toString();
 
-        List<Item> items = InputFile.of(folder, "a", template.formatted(text)).read().items();
+        List<Item> items = InputFile.of(directory, "a", template.formatted(text)).read().items();
 
         // A failed isEqualTo would print megabytes.
         assertThat(items.equals(List.of(item("id", "a", "v", text)))).isTrue();
@@ -95,8 +95,8 @@ class TextEncodingTest {
     void detectsUtf8WhenTheSampleCutsACharacter() throws IOException {
         String text = "id\n" + "日本語テキスト\n".repeat(60_000);
 
-        assertThat(InputFile.of(folder, "a.csv", text).read().items()).hasSize(60_000);
-        assertThat(InputFile.of(folder, "a.csv", " " + text).read().items()).hasSize(60_000);
-        assertThat(InputFile.of(folder, "a.csv", "  " + text).read().items()).hasSize(60_000);
+        assertThat(InputFile.of(directory, "a.csv", text).read().items()).hasSize(60_000);
+        assertThat(InputFile.of(directory, "a.csv", " " + text).read().items()).hasSize(60_000);
+        assertThat(InputFile.of(directory, "a.csv", "  " + text).read().items()).hasSize(60_000);
     }
 }

@@ -48,7 +48,7 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration CREATION_POLL = Duration.ofSeconds(2);
     private static final Duration CREATION_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration RESULT_LIFE = Duration.ofDays(7);
+    private static final Duration RESULT_LIFETIME = Duration.ofDays(7);
 
     private static RestoreJobState state(Job job) {
         return job.state(RestoreJobState.parser());
@@ -146,7 +146,7 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
                                         "no restore into table "
                                                 + target
                                                 + " has run in the last "
-                                                + RESULT_LIFE.toDays()
+                                                + RESULT_LIFETIME.toDays()
                                                 + " days"));
         Restore restore = state(job).getRestore();
         return restore.getState() == Restore.State.RUNNING
@@ -168,7 +168,7 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
         RestoreJobState.Builder state = state(lease.job()).toBuilder();
         Restore.Builder restore = state.getRestoreBuilder();
         if (restore.getState() != Restore.State.RUNNING) {
-            long leftMs = state.getEndedAtMs() + RESULT_LIFE.toMillis() - context.nowMs();
+            long leftMs = state.getEndedAtMs() + RESULT_LIFETIME.toMillis() - context.nowMs();
             return leftMs > 0 ? JobResult.again(Duration.ofMillis(leftMs)) : JobResult.DELETED;
         }
         String[] targetAndFill = lease.job().id().split("/", 2);
@@ -202,7 +202,7 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
         }
         restore.setState(state.getFilled() ? Restore.State.COMPLETED : Restore.State.FAILED);
         lease.checkpoint(state.setEndedAtMs(context.nowMs()).clearPoint().build());
-        return JobResult.again(RESULT_LIFE);
+        return JobResult.again(RESULT_LIFETIME);
     }
 
     /// Activates the table, or deletes it after an error. Returns whether that is complete.

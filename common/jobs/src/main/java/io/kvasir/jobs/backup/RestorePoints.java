@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// Methods block. `UncheckedIOException` is worth a retry, and `CorruptArchiveException` is not.
 public final class RestorePoints {
     private static final Logger LOG = LoggerFactory.getLogger(RestorePoints.class);
-    private static final Duration PIN_LIFE = Duration.ofDays(1);
+    private static final Duration PIN_LIFETIME = Duration.ofDays(1);
     private static final Duration PIN_RENEWAL = Duration.ofMinutes(20);
 
     private static final int CALL_SECONDS = 15;
@@ -395,7 +395,7 @@ public final class RestorePoints {
     /// never yields wrong data.
     private void pin(RestorePoint point) {
         try {
-            archive(point).pin(point.getVersion(), context.nowMs() + PIN_LIFE.toMillis());
+            archive(point).pin(point.getVersion(), context.nowMs() + PIN_LIFETIME.toMillis());
         } catch (UncheckedIOException e) {
             LOG.info(
                     "Reading table {} without a pin: {}",

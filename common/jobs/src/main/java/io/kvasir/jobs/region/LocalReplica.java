@@ -167,9 +167,9 @@ record LocalReplica(Table table, MemberState state) {
     }
 
     /// Starts a group with this table as its only member.
-    LocalReplica founding(String newId, String region) {
-        MemberState.Builder founded = MemberState.newBuilder().setSelf(newId);
-        founded.getGroupBuilder()
+    LocalReplica initial(String newId, String region) {
+        MemberState.Builder initial = MemberState.newBuilder().setSelf(newId);
+        initial.getGroupBuilder()
                 .setId(newId)
                 .addMembersBuilder()
                 .setId(newId)
@@ -178,8 +178,8 @@ record LocalReplica(Table table, MemberState state) {
         Stream.concat(Stream.of(id()), state.getFormerList().stream())
                 .filter(former -> !former.isEmpty())
                 .limit(FORMER_MAX)
-                .forEach(founded::addFormer);
-        return with(founded);
+                .forEach(initial::addFormer);
+        return with(initial);
     }
 
     /// Moves a member to a phase, unless it is unknown or further already.

@@ -50,7 +50,7 @@ public final class Membership {
                             requireAddable(stored, target);
                             return stored.phase() == Phase.REMOVED
                                     ? SharedSettings.observed(
-                                            stored.founding(ids.get(), region.name()),
+                                            stored.initial(ids.get(), region.name()),
                                             region.nowMs())
                                     : stored;
                         });

@@ -27,7 +27,7 @@ public final class ReplicaCheck {
     private static final int DIFFERENCES_MAX = 100;
 
     /// Allows for clock skew between the regions that expire an item.
-    private static final long EXPIRY_MARGIN_SECONDS = 60;
+    private static final long TTL_MARGIN_SECONDS = 60;
 
     private final Region region;
     private final LocalReplica replica;
@@ -122,7 +122,7 @@ public final class ReplicaCheck {
     }
 
     private boolean isExpiring(ItemRecord record) {
-        Decimal soon = Decimal.of(region.nowMs() / 1000 + EXPIRY_MARGIN_SECONDS);
+        Decimal soon = Decimal.of(region.nowMs() / 1000 + TTL_MARGIN_SECONDS);
         return record.getExpired()
                 || replica.table()
                         .settings()

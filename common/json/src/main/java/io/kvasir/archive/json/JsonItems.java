@@ -10,9 +10,9 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
-import io.kvasir.model.item.BrokenText;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.item.UnpairedSurrogates;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -64,7 +64,7 @@ public final class JsonItems {
                                     : new Item(map.entries());
                 };
         // The client would also reject it, but could no longer show it as it was written.
-        BrokenText.refuse(item.attributes());
+        UnpairedSurrogates.reject(item.attributes());
         return item;
     }
 

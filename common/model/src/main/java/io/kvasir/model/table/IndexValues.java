@@ -34,7 +34,7 @@ public final class IndexValues {
             Source source, List<Index> indexes, Function<String, @Nullable AttributeValue> item) {
         for (Index index : indexes) {
             if (index.state() == Index.State.ACTIVE && !fits(index, item)) {
-                refuse(source, indexes, item);
+                reject(source, indexes, item);
             }
         }
     }
@@ -69,7 +69,7 @@ public final class IndexValues {
     }
 
     /// Throws for the first violated index, in name order.
-    private static void refuse(
+    private static void reject(
             Source source, List<Index> indexes, Function<String, @Nullable AttributeValue> item) {
         for (Index index : active(indexes)) {
             check(source, index, index.partitionKey(), Limits.PARTITION_KEY_BYTES_MAX, item);

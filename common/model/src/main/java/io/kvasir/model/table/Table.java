@@ -22,7 +22,7 @@ public record Table(
         State state,
         Instant createdAt,
         TableSettings settings,
-        ExpiryStatus expiry,
+        TtlStatus expiry,
         List<Index> indexes,
         List<ChangeStream> streams,
         Optional<TableSize> size,
@@ -43,7 +43,7 @@ public record Table(
             State state,
             Instant createdAt,
             TableSettings settings,
-            ExpiryStatus expiry,
+            TtlStatus ttl,
             List<Index> indexes,
             List<ChangeStream> streams,
             Optional<TableSize> size) {
@@ -55,7 +55,7 @@ public record Table(
                 state,
                 createdAt,
                 settings,
-                expiry,
+                ttl,
                 indexes,
                 streams,
                 size,
@@ -72,7 +72,7 @@ public record Table(
             State state,
             Instant createdAt,
             TableSettings settings,
-            ExpiryStatus expiry,
+            TtlStatus ttl,
             List<Index> indexes) {
         this(
                 name,
@@ -82,7 +82,7 @@ public record Table(
                 state,
                 createdAt,
                 settings,
-                expiry,
+                ttl,
                 indexes,
                 List.of(),
                 Optional.empty());
@@ -97,8 +97,8 @@ public record Table(
             State state,
             Instant createdAt,
             TableSettings settings,
-            ExpiryStatus expiry) {
-        this(name, id, keyspace, keySchema, state, createdAt, settings, expiry, List.of());
+            TtlStatus ttl) {
+        this(name, id, keyspace, keySchema, state, createdAt, settings, ttl, List.of());
     }
 
     /// Creates a table with TTL disabled.
@@ -110,7 +110,7 @@ public record Table(
             State state,
             Instant createdAt,
             TableSettings settings) {
-        this(name, id, keyspace, keySchema, state, createdAt, settings, ExpiryStatus.DISABLED);
+        this(name, id, keyspace, keySchema, state, createdAt, settings, TtlStatus.DISABLED);
     }
 
     /// Creates a table with default settings.
@@ -132,7 +132,7 @@ public record Table(
         return withSettings(others);
     }
 
-    public Table with(ExpiryStatus status) {
+    public Table with(TtlStatus status) {
         return withExpiry(status);
     }
 

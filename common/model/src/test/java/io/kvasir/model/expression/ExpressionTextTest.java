@@ -142,28 +142,28 @@ class ExpressionTextTest {
         }
         Map<String, String> names = Map.of("#n", "a", "#n0", "b", "#n1", "c", "#n2", "x.y");
         Substitutions given = Substitutions.of(names, values);
-        refusedAtMost(() -> {
+        rejectedAtMost(() -> {
             ConditionExpression parsed = ConditionExpression.parse(text);
             assertThat(ConditionExpression.parse(parsed.toString())).hasToString(parsed.toString());
             parsed.bind(given).test(item);
         });
-        refusedAtMost(() -> {
+        rejectedAtMost(() -> {
             UpdateExpression parsed = UpdateExpression.parse(text);
             assertThat(UpdateExpression.parse(parsed.toString())).hasToString(parsed.toString());
             UpdateResult result = parsed.bind(given).apply(item);
             result.updatedNew();
             result.updatedOld(item);
         });
-        refusedAtMost(() -> {
+        rejectedAtMost(() -> {
             ProjectionExpression parsed = ProjectionExpression.parse(text);
             assertThat(ProjectionExpression.parse(parsed.toString()))
                     .hasToString(parsed.toString());
             parsed.bind(given).project(item);
         });
-        refusedAtMost(() -> KeyConditionExpression.parse(text).bind(given).keyCondition());
+        rejectedAtMost(() -> KeyConditionExpression.parse(text).bind(given).keyCondition());
     }
 
-    private static void refusedAtMost(Runnable attempt) {
+    private static void rejectedAtMost(Runnable attempt) {
         try {
             attempt.run();
         } catch (InvalidArgumentException e) {
@@ -187,8 +187,8 @@ class ExpressionTextTest {
         for (String opening : List.of("(", "NOT ", "size(", "a = (", "NOT (")) {
             for (int times : List.of(900, 4096 / opening.length())) {
                 String text = opening.repeat(times);
-                refusedAtMost(() -> ConditionExpression.parse(text));
-                refusedAtMost(() -> UpdateExpression.parse("SET a = " + text));
+                rejectedAtMost(() -> ConditionExpression.parse(text));
+                rejectedAtMost(() -> UpdateExpression.parse("SET a = " + text));
             }
         }
         String half = "(".repeat(900) + "a = :v" + ")".repeat(900);

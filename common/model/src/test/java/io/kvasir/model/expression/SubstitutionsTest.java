@@ -13,28 +13,28 @@ import org.junit.jupiter.api.Test;
 class SubstitutionsTest {
     private static final AttributeValue ONE = AttributeValue.of(1);
 
-    private static void refused(
+    private static void rejected(
             Map<String, String> names, Map<String, AttributeValue> values, String error) {
         assertThatThrownBy(() -> Substitutions.of(names, values)).hasMessage(error);
     }
 
     @Test
     void rejectsMalformedMaps() {
-        refused(Map.of(), null, "ExpressionAttributeNames must not be empty");
-        refused(null, Map.of(), "ExpressionAttributeValues must not be empty");
-        refused(
+        rejected(Map.of(), null, "ExpressionAttributeNames must not be empty");
+        rejected(null, Map.of(), "ExpressionAttributeValues must not be empty");
+        rejected(
                 Map.of("a", "a"),
                 null,
                 "ExpressionAttributeNames contains invalid key: Syntax error; key: \"a\"");
-        refused(
+        rejected(
                 Map.of("#a-b", "a"),
                 null,
                 "ExpressionAttributeNames contains invalid key: Syntax error; key: \"#a-b\"");
-        refused(
+        rejected(
                 null,
                 Map.of(":", ONE),
                 "ExpressionAttributeValues contains invalid key: Syntax error; key: \":\"");
-        refused(
+        rejected(
                 Map.of("#a", ""),
                 null,
                 "ExpressionAttributeNames contains invalid value: Empty attribute name for key #a");

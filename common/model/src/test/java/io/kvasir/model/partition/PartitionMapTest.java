@@ -88,15 +88,15 @@ class PartitionMapTest {
     void rejectsGapsAndOverlaps() {
         Bytes ten = Bytes.ofHex("10");
         Bytes twenty = Bytes.ofHex("20");
-        refused(List.of());
-        refused(List.of(partition(1, ten, null)));
-        refused(List.of(partition(1, Bytes.EMPTY, ten)));
-        refused(List.of(partition(1, Bytes.EMPTY, ten), partition(2, twenty, null)));
-        refused(List.of(partition(1, Bytes.EMPTY, twenty), partition(2, ten, null)));
-        refused(List.of(partition(1, Bytes.EMPTY, null), partition(2, ten, null)));
+        rejected(List.of());
+        rejected(List.of(partition(1, ten, null)));
+        rejected(List.of(partition(1, Bytes.EMPTY, ten)));
+        rejected(List.of(partition(1, Bytes.EMPTY, ten), partition(2, twenty, null)));
+        rejected(List.of(partition(1, Bytes.EMPTY, twenty), partition(2, ten, null)));
+        rejected(List.of(partition(1, Bytes.EMPTY, null), partition(2, ten, null)));
     }
 
-    private static void refused(List<Partition> partitions) {
+    private static void rejected(List<Partition> partitions) {
         assertThatThrownBy(() -> PartitionMap.of(partitions))
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContaining("does not tile");

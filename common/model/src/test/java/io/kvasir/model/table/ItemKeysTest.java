@@ -45,31 +45,31 @@ class ItemKeysTest {
 
     @Test
     void rejectsItemsWithoutKeyLikeDynamoDb() {
-        refused(
+        rejected(
                 HASH,
                 Item.EMPTY,
                 "One or more parameter values were invalid: Missing the key a in the item");
-        refused(
+        rejected(
                 RANGE,
                 Item.of("a", AttributeValue.of("x")),
                 "One or more parameter values were invalid: Missing the key b in the item");
-        refused(
+        rejected(
                 HASH,
                 Item.of("a", AttributeValue.of(1)),
                 "One or more parameter values were invalid: Type mismatch for key a expected: S actual: N");
-        refused(
+        rejected(
                 HASH,
                 Item.of("a", AttributeValue.of("")),
                 "One or more parameter values are not valid. The AttributeValue for a key attribute cannot contain an empty string value. Key: a");
-        refused(
+        rejected(
                 RANGE,
                 key("x", ""),
                 "One or more parameter values are not valid. The AttributeValue for a key attribute cannot contain an empty binary value. Key: b");
-        refused(
+        rejected(
                 HASH,
                 Item.of("a", AttributeValue.of("x".repeat(2049))),
                 "One or more parameter values were invalid: Size of hashkey has exceeded the maximum size limit of2048 bytes");
-        refused(
+        rejected(
                 RANGE,
                 key("x", "y".repeat(1025)),
                 "One or more parameter values were invalid: Aggregated size of all range keys has exceeded the size limit of 1024 bytes");
@@ -77,7 +77,7 @@ class ItemKeysTest {
                 .isEqualTo(12 + 2048 + 2 + 1024);
     }
 
-    private static void refused(Table table, Item item, String error) {
+    private static void rejected(Table table, Item item, String error) {
         assertThatThrownBy(() -> ItemKeys.ofItem(table, item))
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessage(error);

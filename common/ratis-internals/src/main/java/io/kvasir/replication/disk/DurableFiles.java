@@ -14,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 /// name by syncing its directory. These methods always sync the content first, so a name never
 /// refers to unsynced content. The name itself may be unsynced: a server killed between the two
 /// steps leaves it in the page cache only, where the next start sees it. Code that reads such files
-/// at startup must therefore first sync their directory ([#syncFolder]).
+/// at startup must therefore first sync their directory ([#syncDirectory]).
 public final class DurableFiles {
     /// A prefix rather than a suffix, because log segments are recognized by how their names begin.
     private static final String TEMPORARY_PREFIX = "new-";
@@ -41,11 +41,11 @@ public final class DurableFiles {
     /// Durably renames a file whose content is already durable, replacing the target.
     public static void rename(Path file, Path name) throws IOException {
         Files.move(file, name, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncFolder(directory(name));
+        syncDirectory(directory(name));
     }
 
     /// Makes the directory's entries durable.
-    public static void syncFolder(Path directory) throws IOException {
+    public static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

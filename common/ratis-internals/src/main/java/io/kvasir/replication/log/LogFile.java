@@ -41,7 +41,7 @@ public final class LogFile implements Closeable {
         LogFile file = new LogFile(name, channel, 0);
         file.append(first);
         file.force();
-        DurableFiles.syncFolder(requireNonNull(root.resolve(name).getParent()));
+        DurableFiles.syncDirectory(requireNonNull(root.resolve(name).getParent()));
         return file;
     }
 

@@ -72,7 +72,7 @@ public final class LogWriter implements Closeable {
     private final LogBatch batch;
     private final SyncJournal journal;
     private final BlockingQueue<List<Turn>> requested = new TurnQueue<>();
-    private final Consumer<List<Turn>> requester = this::ask;
+    private final Consumer<List<Turn>> requester = this::request;
     private final List<Turn> taken = new ArrayList<>();
     private final Turn last = new Turn(new Nothing());
     private final Set<String> fresh = ConcurrentHashMap.newKeySet();
@@ -110,18 +110,18 @@ public final class LogWriter implements Closeable {
         }
 
         /// Requests a write. In a burst, the writer is notified when the burst ends.
-        public void ask() {
+        public void request() {
             Burst.gather(requester, this);
         }
 
         /// Requests a write immediately, even in a burst. For callers that then wait for the
         /// writer.
-        public void askNow() {
-            LogWriter.this.ask(List.of(this));
+        public void requestNow() {
+            LogWriter.this.request(List.of(this));
         }
     }
 
-    private void ask(List<Turn> turns) {
+    private void request(List<Turn> turns) {
         List<Turn> unqueued = new ArrayList<>(turns.size());
         for (Turn turn : turns) {
             if (turn.waits.compareAndSet(false, true)) {
@@ -182,7 +182,7 @@ public final class LogWriter implements Closeable {
             if (sync()) {
                 Burst.run(() -> taken.forEach(turn -> attempt(turn, turn.log::synced)));
             }
-            ask(more);
+            request(more);
         } while (!taken.contains(last));
     }
 
@@ -262,7 +262,7 @@ public final class LogWriter implements Closeable {
     /// Call after all logs are closed.
     @Override
     public void close() throws IOException {
-        last.askNow();
+        last.requestNow();
         try {
             boolean ended = thread.join(CLOSE_TIME_MAX);
             housekeeping.shutdown();

@@ -63,7 +63,7 @@ final class SyncJournal implements Closeable {
         for (String name : NAMES) {
             volumes.add(new Volume(directory.resolve(name), turn + volumes.size()));
         }
-        DurableFiles.syncFolder(directory);
+        DurableFiles.syncDirectory(directory);
     }
 
     /// @return false, with no effect, if the journal has no space until logs are synced

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LogWriterTest {
     private static final byte[] HEADER = bytes("header");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final AtomicInteger logsSharedMost = new AtomicInteger();
     private final AtomicInteger doubted = new AtomicInteger();
@@ -39,7 +39,7 @@ final class LogWriterTest {
 
     @BeforeEach
     void start() throws IOException {
-        writer = writer(folder);
+        writer = writer(directory);
     }
 
     private LogWriter writer(Path of) throws IOException {
@@ -95,13 +95,13 @@ final class LogWriterTest {
         void create() throws IOException {
             all.reset();
             all.writeBytes(HEADER);
-            file = writer.create(folder.resolve("logs", name), ByteBuffer.wrap(HEADER));
+            file = writer.create(directory.resolve("logs", name), ByteBuffer.wrap(HEADER));
         }
 
         void add(byte[] text) {
             all.writeBytes(text);
             waiting.add(text);
-            turns.ask();
+            turns.request();
         }
 
         void awaitSynced() {
@@ -113,11 +113,11 @@ final class LogWriterTest {
         @Override
         public boolean write(LogBatch batch) throws IOException {
             for (byte[] next = waiting.peek(); next != null; next = waiting.peek()) {
-                ByteBuffer room = batch.append(file, next.length);
-                if (room == null) {
+                ByteBuffer capacity = batch.append(file, next.length);
+                if (capacity == null) {
                     return true;
                 }
-                room.put(next);
+                capacity.put(next);
                 written += next.length;
                 waiting.remove();
             }
@@ -161,11 +161,11 @@ final class LogWriterTest {
 
     /// The disk's content after a power failure now: logs keep only their synced bytes.
     private Path afterPowerCut() throws IOException {
-        Path disk = Files.createTempDirectory(folder, "disk");
+        Path disk = Files.createTempDirectory(directory, "disk");
         Files.createDirectories(disk.resolve("logs"));
         Files.createDirectories(disk.resolve("journal"));
         for (String name : List.of("0", "1")) {
-            Path volume = folder.resolve("journal", name);
+            Path volume = directory.resolve("journal", name);
             if (Files.exists(volume)) {
                 Files.copy(volume, disk.resolve("journal", name));
             }
@@ -173,7 +173,7 @@ final class LogWriterTest {
         for (TextLog log : logs) {
             long forced = log.file.forced();
             Path copy = disk.resolve("logs", log.name);
-            Files.copy(folder.resolve("logs", log.name), copy);
+            Files.copy(directory.resolve("logs", log.name), copy);
             try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
                 channel.truncate(forced);
             }
@@ -246,7 +246,7 @@ final class LogWriterTest {
         TextLog other = new TextLog("other");
         int beforeLast = 0;
         for (int i = 0; i < 4; i++) {
-            beforeLast = Math.toIntExact(Files.size(folder.resolve("journal", "0")));
+            beforeLast = Math.toIntExact(Files.size(directory.resolve("journal", "0")));
             byte[] text = bytes("text " + i);
             together(() -> {
                 one.add(text);
@@ -258,9 +258,9 @@ final class LogWriterTest {
         byte[] whole = Files.readAllBytes(volume);
         assertThat(beforeLast).isBetween(100, whole.length - 1);
         for (int bit = 0; bit < beforeLast * Byte.SIZE; bit++) {
-            byte[] damaged = whole.clone();
-            damaged[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-            Files.write(volume, damaged);
+            byte[] corrupt = whole.clone();
+            corrupt[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+            Files.write(volume, corrupt);
             assertThat(SyncJournal.replay(disk.resolve("journal"), disk.resolve("logs")))
                     .as("bit %d", bit)
                     .isEmpty();
@@ -281,7 +281,7 @@ final class LogWriterTest {
             other.add(bytes("what other holds"));
         });
         one.file.close();
-        Files.delete(folder.resolve("logs", "one"));
+        Files.delete(directory.resolve("logs", "one"));
         one.create();
         Path disk = afterPowerCut();
         writer(disk).close();

@@ -48,10 +48,10 @@ class TurnQueueTest {
         AtomicIntegerArray runs = new AtomicIntegerArray(3 * TASKS);
 
         try (ExecutorService threads = TurnQueue.threads("turn-", 3)) {
-            List<Thread> asking = new ArrayList<>();
+            List<Thread> requesting = new ArrayList<>();
             for (int first = 0; first < runs.length(); first += TASKS) {
                 int from = first;
-                asking.add(
+                requesting.add(
                         Thread.ofPlatform()
                                 .start(() -> {
                                     for (int i = from; i < from + TASKS; i++) {
@@ -60,7 +60,7 @@ class TurnQueueTest {
                                     }
                                 }));
             }
-            for (Thread each : asking) {
+            for (Thread each : requesting) {
                 each.join();
             }
         }

@@ -65,7 +65,7 @@ final class FlushSchedule {
             StateMachine state,
             RatisConfig.Flush limits,
             double share,
-            RatisConfig.Kept kept,
+            RatisConfig.Retention kept,
             LongConsumer onDurable,
             FatalHandler fatal,
             ReplicationMetrics metrics) {

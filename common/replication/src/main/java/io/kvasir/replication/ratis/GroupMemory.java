@@ -22,7 +22,7 @@ record GroupMemory(int groupsMax) {
     }
 
     /// The number of groups that can be added without using the reserve.
-    int room(int running) {
+    int replicaCapacity(int running) {
         return Math.max(0, groupsMax - groupsMax / RESERVE_PART - running);
     }
 

@@ -142,27 +142,27 @@ final class HeartbeatCoalescer implements AutoCloseable {
             ClientCalls.asyncUnaryCall(
                     call,
                     message.values().stream().map(Due::heartbeat).toList(),
-                    new Answer(this, message));
+                    new Callback(this, message));
         }
     }
 
-    private final class Answer implements StreamObserver<List<AppendEntriesReplyProto>> {
+    private final class Callback implements StreamObserver<List<AppendEntriesReplyProto>> {
         private final Peer peer;
-        private final Map<RaftGroupId, Due> asked;
+        private final Map<RaftGroupId, Due> requested;
 
-        Answer(Peer peer, Map<RaftGroupId, Due> asked) {
+        Callback(Peer peer, Map<RaftGroupId, Due> requested) {
             this.peer = peer;
-            this.asked = asked;
+            this.requested = requested;
         }
 
         @Override
         public void onNext(List<AppendEntriesReplyProto> replies) {
             for (AppendEntriesReplyProto reply : replies) {
                 Due due =
-                        asked.get(
+                        requested.get(
                                 ProtoUtils.toRaftGroupId(reply.getServerReply().getRaftGroupId()));
                 if (due != null) {
-                    due.appender().heartbeatAnswered(reply);
+                    due.appender().onHeartbeatResponse(reply);
                 }
             }
         }

@@ -126,8 +126,8 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         return rejection(request.getServerRequest()) == null && nonBlocking.test(request);
     }
 
-    private boolean isAdmitted(TermService.Question question) {
-        return rejection(question.follower()) == null && rejection(question.group()) == null;
+    private boolean isAdmitted(TermService.TermQuery query) {
+        return rejection(query.follower()) == null && rejection(query.group()) == null;
     }
 
     @Override

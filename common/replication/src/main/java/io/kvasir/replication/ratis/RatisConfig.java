@@ -36,7 +36,7 @@ public record RatisConfig(
         Duration electionTimeoutMax,
         int entryBytesMax,
         Flush flush,
-        Kept kept,
+        Retention kept,
         int installsMax,
         Duration installPause,
         Duration appendWait,
@@ -67,10 +67,10 @@ public record RatisConfig(
 
     /// Log retention: the newest entries within both limits, with a higher byte limit for a large
     /// state. A follower that lags further receives a snapshot.
-    public record Kept(long entries, long bytes) {
-        public static final Kept DEFAULT = new Kept(10_000, 128L << 20);
+    public record Retention(long entries, long bytes) {
+        public static final Retention DEFAULT = new Retention(10_000, 128L << 20);
 
-        public Kept {
+        public Retention {
             if (entries < 1 || bytes < 1) {
                 throw new InvalidArgumentException(
                         "log retention limits must be positive, but are "
@@ -115,7 +115,7 @@ public record RatisConfig(
                 Duration.ofSeconds(2),
                 ENTRY_BYTES_MAX,
                 Flush.DEFAULT,
-                Kept.DEFAULT,
+                Retention.DEFAULT,
                 2,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(10),

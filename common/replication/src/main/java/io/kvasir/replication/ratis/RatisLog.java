@@ -3,11 +3,11 @@ package io.kvasir.replication.ratis;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.StateMachine;
@@ -63,7 +63,7 @@ final class RatisLog implements ReplicatedLog {
     private final LeadershipTracker leadership;
     private final FollowerTaps followers;
     private final ReadIndexQueries queries;
-    private final ReadIndex fence;
+    private final ReadIndex barrier;
     private final CommitIndex commitIndex;
     private final FlushSchedule flush;
     private final LogPurge purge;
@@ -89,8 +89,8 @@ final class RatisLog implements ReplicatedLog {
         this.self = context.self();
         this.pending = new PendingAppends(group, config.appendWait().toNanos(), context.metrics());
         this.leadership =
-                new LeadershipTracker(config.self(), told -> notifyLeadership(state, told));
-        this.fence =
+                new LeadershipTracker(config.self(), reported -> notifyLeadership(state, reported));
+        this.barrier =
                 new ReadIndex(
                         group,
                         new LeaderView(),
@@ -98,8 +98,8 @@ final class RatisLog implements ReplicatedLog {
                         context.metrics());
         this.followers =
                 new FollowerTaps(
-                        fence::round,
-                        () -> fence.advance(System.nanoTime()),
+                        barrier::round,
+                        () -> barrier.advance(System.nanoTime()),
                         this::appended,
                         context.connections(),
                         context.reader(),
@@ -150,11 +150,11 @@ final class RatisLog implements ReplicatedLog {
         return followers;
     }
 
-    private void notifyLeadership(StateMachine state, Leadership told) {
+    private void notifyLeadership(StateMachine state, Leadership reported) {
         try {
-            state.onLeadership(told);
+            state.onLeadership(reported);
         } catch (RuntimeException | Error e) {
-            context.fatal().fatal(group + ": the state machine threw on " + told, e);
+            context.fatal().fatal(group + ": the state machine threw on " + reported, e);
         }
     }
 
@@ -169,19 +169,19 @@ final class RatisLog implements ReplicatedLog {
     public CompletableFuture<AppendResult> append(byte[] entry) {
         RaftServer.Division running = division;
         if (entry.length > entryBytesMax()) {
-            return refused(
+            return rejected(
                     "the entry has " + entry.length + " bytes; the limit is " + entryBytesMax());
         }
         if (closing || stopped || running == null || !running.getInfo().isLeader()) {
-            return refused("not the leader");
+            return rejected("not the leader");
         }
         PendingAppends.Append append =
                 pending.begin(context.callIds().incrementAndGet(), System.nanoTime());
         if (append == null) {
-            return refused("too many appends are pending");
+            return rejected("too many appends are pending");
         }
         try {
-            String refusal =
+            String rejection =
                     switch (LeaderLog.append(
                             running, body(append.callId(), entry), append::handedOver)) {
                         case APPENDED -> null;
@@ -192,8 +192,8 @@ final class RatisLog implements ReplicatedLog {
                             yield "leadership is being transferred";
                         }
                     };
-            if (refusal != null) {
-                pending.failed(append, refusal, System.nanoTime());
+            if (rejection != null) {
+                pending.failed(append, rejection, System.nanoTime());
             }
         } catch (RuntimeException e) {
             pending.failed(append, reason(e), System.nanoTime());
@@ -214,8 +214,8 @@ final class RatisLog implements ReplicatedLog {
         return error.getClass().getSimpleName() + ": " + error.getMessage();
     }
 
-    private CompletableFuture<AppendResult> refused(String reason) {
-        AppendResult result = new AppendResult.Refused(reason);
+    private CompletableFuture<AppendResult> rejected(String reason) {
+        AppendResult result = new AppendResult.Rejected(reason);
         context.metrics().appendEnded(group, result, 0);
         return CompletableFuture.completedFuture(result);
     }
@@ -223,8 +223,8 @@ final class RatisLog implements ReplicatedLog {
     // --- reads and status
 
     @Override
-    public CompletableFuture<FenceResult> readFence() {
-        return fence.call(System.nanoTime());
+    public CompletableFuture<ReadIndexResult> readBarrier() {
+        return barrier.call(System.nanoTime());
     }
 
     @Override
@@ -305,13 +305,13 @@ final class RatisLog implements ReplicatedLog {
         RaftServer.Division running = division;
         if (running != null) {
             raiseCommitIndex(running);
-            SharedUpdater.answered(running, follower);
+            SharedUpdater.onResponse(running, follower);
         }
     }
 
     private void raiseCommitIndex(RaftServer.Division running) {
         if (commitIndex.isBehind(running)) {
-            SharedUpdater.ask(running);
+            SharedUpdater.request(running);
         }
     }
 
@@ -330,7 +330,7 @@ final class RatisLog implements ReplicatedLog {
         if (running == null || closing || stopped) {
             return;
         }
-        fence.tick(nowNanos);
+        barrier.tick(nowNanos);
         pending.tick(nowNanos);
         VotingRules.tick(running, context.blocking());
         ElectionTimer.tick(running, nowNanos, context.blocking());
@@ -346,7 +346,7 @@ final class RatisLog implements ReplicatedLog {
             commands.stepDown();
         }
         if (flush.isDue(nowNanos)) {
-            adapter.askForTurn();
+            adapter.requestTurn();
         }
         purge.next(running, context.blocking());
         commands.resumeAfterSnapshot(running, adapter.replacedNanos(), nowNanos);
@@ -377,7 +377,7 @@ final class RatisLog implements ReplicatedLog {
     /// Call after Ratis has closed the replica.
     void closed() {
         stopped = true;
-        fence.fail("the replica was closed");
+        barrier.fail("the replica was closed");
         pending.close();
     }
 
@@ -423,7 +423,7 @@ final class RatisLog implements ReplicatedLog {
             if (again || running == null || term == 0) {
                 followers.demand(round, again);
             } else {
-                queries.ask(running.getRaftConf(), term, round);
+                queries.query(running.getRaftConf(), term, round);
             }
         }
     }
@@ -442,14 +442,14 @@ final class RatisLog implements ReplicatedLog {
                     inherited,
                     backlog::delay);
             SharedUpdater.install(opened, adapter, context.appliers());
-            SharedThreads.runBy(context.answering(), opened);
+            SharedThreads.runBy(context.responding(), opened);
             Roles.install(opened);
             division = opened;
         }
 
         @Override
         public void applied(LogPosition position) {
-            fence.applied(position.index());
+            barrier.applied(position.index());
             backlog.applied(position.index());
         }
 
@@ -464,7 +464,7 @@ final class RatisLog implements ReplicatedLog {
         @Override
         public void leadershipLost() {
             followers.clear();
-            fence.fail("leadership was lost");
+            barrier.fail("leadership was lost");
         }
 
         /// The replica may have been removed while the snapshot was queued. Recreating its record
@@ -500,11 +500,11 @@ final class RatisLog implements ReplicatedLog {
         @Override
         public void stopped(boolean failed) {
             RaftServer.Division running = division;
-            boolean asked = closing || failed;
+            boolean requested = closing || failed;
             stopped = true;
-            fence.fail("the replica has stopped");
+            barrier.fail("the replica has stopped");
             backlog.close();
-            if (!asked && running != null && !isRemoval(running)) {
+            if (!requested && running != null && !isRemoval(running)) {
                 context.fatal()
                         .fatal(
                                 group + ": Ratis stopped the replica by itself",

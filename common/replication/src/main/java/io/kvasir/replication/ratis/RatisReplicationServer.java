@@ -158,7 +158,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                         reader,
                         new EntryMemory(entryBytesMax, running::size),
                         Burst.passingOn(appliers),
-                        this::answer,
+                        this::respond,
                         blocking,
                         fatal,
                         metrics);
@@ -191,7 +191,7 @@ public final class RatisReplicationServer implements ReplicationServer {
 
     /// Runs a replica's asynchronous task. After a sync the task is the response to the leader,
     /// which has to go through a network thread anyway.
-    private void answer(Runnable task) {
+    private void respond(Runnable task) {
         if (writer.isOwnThread()) {
             channels.execute(task);
         } else {
@@ -261,8 +261,8 @@ public final class RatisReplicationServer implements ReplicationServer {
     }
 
     @Override
-    public int room() {
-        return memory.room(running.size());
+    public int replicaCapacity() {
+        return memory.replicaCapacity(running.size());
     }
 
     private StateMachineAdapter adapter(RaftGroupId group) {

@@ -23,7 +23,7 @@ final class RatisSettings {
     /// An entry must fit into one RPC.
     static final int ENTRY_BYTES_LIMIT = 16 << 20;
 
-    private static final int BUFFER_ROOM_BYTES = 64 << 10;
+    private static final int BUFFER_HEADROOM_BYTES = 64 << 10;
 
     /// Ratis closes the server after a longer process pause. That is unnecessary: a leader steps
     /// down within seconds, and every read and write needs a majority.
@@ -134,7 +134,7 @@ final class RatisSettings {
 
     /// The size of a buffer that Ratis requires before a log is opened. It is then released.
     private static int writeBufferBytes(RatisConfig config) {
-        return logEntryBytes(config) + BUFFER_ROOM_BYTES;
+        return logEntryBytes(config) + BUFFER_HEADROOM_BYTES;
     }
 
     private static Duration longer(Duration one, Duration other) {

@@ -11,7 +11,7 @@ final class RetainedEntries {
     /// The retained bytes may reach 1/`STATE_PART` of the state.
     static final int STATE_PART = 4;
 
-    private final RatisConfig.Kept limits;
+    private final RatisConfig.Retention limits;
 
     /// The last index of each chunk.
     private final ArrayDeque<Long> pieceEnds = new ArrayDeque<>();
@@ -20,7 +20,7 @@ final class RetainedEntries {
     private long last;
     private long released;
 
-    RetainedEntries(RatisConfig.Kept limits) {
+    RetainedEntries(RatisConfig.Retention limits) {
         this.limits = limits;
     }
 

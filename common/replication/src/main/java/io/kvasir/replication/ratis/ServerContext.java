@@ -26,7 +26,7 @@ import org.apache.ratis.server.RaftServer;
 /// @param reader the reader of evicted entries
 /// @param entries the heap budget for cached entries
 /// @param appliers the threads that apply entries, in turns
-/// @param answering the executor for the replicas' asynchronous tasks
+/// @param responding the executor for the replicas' asynchronous tasks
 /// @param blocking the executor for work that may block on Ratis's locks or on the disk
 record ServerContext(
         RatisConfig config,
@@ -42,7 +42,7 @@ record ServerContext(
         LogReader reader,
         EntryMemory entries,
         Executor appliers,
-        Executor answering,
+        Executor responding,
         Executor blocking,
         FatalHandler fatal,
         ReplicationMetrics metrics) {

@@ -79,12 +79,12 @@ final class SnapshotInstaller {
         } catch (InterruptedException e) {
             done.completeExceptionally(e);
         } catch (RuntimeException | Error e) {
-            boolean asked = closed;
+            boolean requested = closed;
             // The state is now unknown. If another installation failed, it would reset the log's
             // record as if neither had been attempted.
             closed = true;
             done.completeExceptionally(e);
-            if (!asked) {
+            if (!requested) {
                 fatal.fatal(target.group() + ": installing a snapshot failed", e);
             }
         } finally {

@@ -159,13 +159,13 @@ final class StateMachineAdapter extends BaseStateMachine
 
     void closing() {
         closing = true;
-        askForTurn();
+        requestTurn();
     }
 
-    void askForTurn() {
+    void requestTurn() {
         RaftServer.Division own = division;
         if (own != null) {
-            SharedUpdater.ask(own);
+            SharedUpdater.request(own);
         }
     }
 
@@ -355,7 +355,7 @@ final class StateMachineAdapter extends BaseStateMachine
             listener.replaced(position);
         } finally {
             gate.unlock();
-            askForTurn();
+            requestTurn();
         }
         pending.replaced();
         listener.applied(position);

@@ -150,23 +150,23 @@ final class AppendCoalescerIT {
         ManagedChannel channel = channels.open("127.0.0.1:" + server.getPort());
         try {
             AppendCoalescer appends = new AppendCoalescer(channel, channels::execute, metrics);
-            CompletableFuture<Boolean> answered = new CompletableFuture<>();
+            CompletableFuture<Boolean> responded = new CompletableFuture<>();
             AppendCoalescer.Callback asker =
                     new AppendCoalescer.Callback() {
                         @Override
-                        public void answered(AppendEntriesReplyProto reply) {
-                            answered.complete(true);
+                        public void onResponse(AppendEntriesReplyProto reply) {
+                            responded.complete(true);
                         }
 
                         @Override
-                        public void unanswered() {
-                            answered.complete(false);
+                        public void failPending() {
+                            responded.complete(false);
                         }
                     };
             AppendEntriesRequestProto request = AppendEntriesRequestProto.getDefaultInstance();
             await().atMost(TestCluster.LONG).until(() -> appends.offer(request, asker));
 
-            assertThat(result(answered)).isFalse();
+            assertThat(result(responded)).isFalse();
             assertThat(appends.offer(request, asker)).isFalse();
         } finally {
             channel.shutdownNow();

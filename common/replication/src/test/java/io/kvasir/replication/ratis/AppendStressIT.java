@@ -88,7 +88,7 @@ final class AppendStressIT {
                                     new Outcome.Applied(
                                             Bytes.utf8("done " + text + " as " + place.get(text))));
                 }
-                case AppendResult.Refused _ -> assertThat(applied).doesNotContainKey(text);
+                case AppendResult.Rejected _ -> assertThat(applied).doesNotContainKey(text);
                 case AppendResult.Unknown _ -> {}
             }
         }

@@ -29,7 +29,7 @@ final class CorruptLogIT {
     @TempDir Path root;
 
     private static Path openSegment(TestCluster.Node node) throws IOException {
-        try (Stream<Path> files = Files.walk(node.folder)) {
+        try (Stream<Path> files = Files.walk(node.directory)) {
             return files.filter(f -> f.getFileName().toString().startsWith("log_inprogress_"))
                     .max((a, b) -> Long.compare(a.toFile().length(), b.toFile().length()))
                     .orElseThrow();
@@ -85,23 +85,23 @@ final class CorruptLogIT {
             }
             cluster.awaitConverged();
             TestCluster.Node leader = cluster.leader();
-            TestCluster.Node damaged = cluster.except(leader).getFirst();
-            damaged.state.flush().get();
-            failToCopy(leader, damaged);
-            damaged.stop();
+            TestCluster.Node corrupt = cluster.except(leader).getFirst();
+            corrupt.state.flush().get();
+            failToCopy(leader, corrupt);
+            corrupt.stop();
             try (RandomAccessFile file =
-                    new RandomAccessFile(openSegment(damaged).toFile(), "rw")) {
+                    new RandomAccessFile(openSegment(corrupt).toFile(), "rw")) {
                 file.setLength(end(file) / 2);
             }
-            damaged.start();
-            assertThatThrownBy(damaged::reopen)
+            corrupt.start();
+            assertThatThrownBy(corrupt::reopen)
                     .isInstanceOf(LogCorruptedException.class)
                     .hasMessageContaining("but it once held committed entries");
-            assertThat(damaged.server.stored()).containsExactly(cluster.group);
-            damaged.server.remove(cluster.group);
-            assertThat(damaged.server.stored()).isEmpty();
-            cluster.nodes.remove(damaged.id);
-            damaged.server.close();
+            assertThat(corrupt.server.stored()).containsExactly(cluster.group);
+            corrupt.server.remove(cluster.group);
+            assertThat(corrupt.server.stored()).isEmpty();
+            cluster.nodes.remove(corrupt.id);
+            corrupt.server.close();
         }
     }
 
@@ -119,13 +119,13 @@ final class CorruptLogIT {
             for (int i = 0; i < 10; i++) {
                 cluster.write("w" + i);
             }
-            TestCluster.Node damaged = cluster.leader();
-            GroupFiles files = new GroupFiles(damaged.folder);
+            TestCluster.Node corrupt = cluster.leader();
+            GroupFiles files = new GroupFiles(corrupt.directory);
             await().atMost(TestCluster.LONG).until(() -> files.marked(cluster.group) >= 10);
-            damaged.stop();
-            flip(openSegment(damaged), middle(openSegment(damaged)));
-            damaged.start();
-            assertThatThrownBy(damaged::reopen).isInstanceOf(LogCorruptedException.class);
+            corrupt.stop();
+            flip(openSegment(corrupt), middle(openSegment(corrupt)));
+            corrupt.start();
+            assertThatThrownBy(corrupt::reopen).isInstanceOf(LogCorruptedException.class);
         }
     }
 
@@ -138,11 +138,11 @@ final class CorruptLogIT {
             Path segment = openSegment(node);
             long middle = middle(segment);
             // It is called once before the log is validated, and again before Ratis reads it.
-            AtomicInteger asked = new AtomicInteger();
+            AtomicInteger requested = new AtomicInteger();
             RecordingStateMachine state = new RecordingStateMachine(node.state.disk(), _ -> null);
             state.beforeDurablePosition =
                     () -> {
-                        if (asked.incrementAndGet() == 2) {
+                        if (requested.incrementAndGet() == 2) {
                             flip(segment, middle);
                         }
                     };
@@ -153,7 +153,7 @@ final class CorruptLogIT {
 
             flip(segment, middle);
             // A node's process would have exited and released its lock.
-            Files.delete(new GroupFiles(node.folder).log(cluster.group).resolve("in_use.lock"));
+            Files.delete(new GroupFiles(node.directory).log(cluster.group).resolve("in_use.lock"));
             node.restart();
             cluster.awaitTexts(node, texts);
         }
@@ -179,29 +179,29 @@ final class CorruptLogIT {
     @Test
     void rejectsCorruptEarlierSegment() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, root)) {
-            TestCluster.Node damaged = cluster.leader();
+            TestCluster.Node corrupt = cluster.leader();
             cluster.write("before");
             // Each start begins a segment.
-            damaged.stop();
-            damaged.restart();
+            corrupt.stop();
+            corrupt.restart();
             cluster.write("after");
-            damaged.stop();
-            Path first = closedSegments(damaged).getFirst();
+            corrupt.stop();
+            Path first = closedSegments(corrupt).getFirst();
             try (RandomAccessFile file = new RandomAccessFile(first.toFile(), "rw")) {
                 file.seek(end(file) - 2);
                 int was = file.read();
                 file.seek(end(file) - 2);
                 file.write(was ^ 0x10);
             }
-            damaged.start();
-            assertThatThrownBy(damaged::reopen)
+            corrupt.start();
+            assertThatThrownBy(corrupt::reopen)
                     .isInstanceOf(LogCorruptedException.class)
                     .hasMessageContaining(first.getFileName().toString());
         }
     }
 
     private static List<Path> closedSegments(TestCluster.Node node) throws IOException {
-        try (Stream<Path> files = Files.walk(node.folder)) {
+        try (Stream<Path> files = Files.walk(node.directory)) {
             return files.filter(f -> f.getFileName().toString().matches("log_\\d+-\\d+"))
                     .sorted()
                     .toList();
@@ -214,7 +214,7 @@ final class CorruptLogIT {
             cluster.write("one");
             TestCluster.Node node = cluster.leader();
             node.stop();
-            new GroupFiles(node.folder)
+            new GroupFiles(node.directory)
                     .write(
                             cluster.group,
                             new GroupFiles.Entry(List.of(), 0, GroupFiles.Phase.REMOVED));
@@ -229,7 +229,7 @@ final class CorruptLogIT {
             cluster.write("one");
             TestCluster.Node lost = cluster.except(cluster.leader()).getFirst();
             lost.stop();
-            new GroupFiles(lost.folder).deleteLog(cluster.group);
+            new GroupFiles(lost.directory).deleteLog(cluster.group);
             lost.start();
             assertThat(lost.server.stored()).containsExactly(cluster.group);
             assertThatThrownBy(() -> lost.server.open(cluster.group, lost.state))
@@ -246,23 +246,23 @@ final class CorruptLogIT {
     void rejectsAllLogsAfterJournalCorruption() throws IOException {
         try (TestCluster cluster = TestCluster.of(3, root)) {
             cluster.write("one");
-            TestCluster.Node damaged = cluster.except(cluster.leader()).getFirst();
-            damaged.stop();
-            Path journal = new GroupFiles(damaged.folder).journal().resolve("0");
+            TestCluster.Node corrupt = cluster.except(cluster.leader()).getFirst();
+            corrupt.stop();
+            Path journal = new GroupFiles(corrupt.directory).journal().resolve("0");
             byte[] bytes = Arrays.copyOf(Files.readAllBytes(journal), 1000);
             bytes[0] ^= 1;
             Files.write(journal, bytes);
-            damaged.start();
-            assertThatThrownBy(damaged::reopen)
+            corrupt.start();
+            assertThatThrownBy(corrupt::reopen)
                     .isInstanceOf(LogCorruptedException.class)
                     .hasMessageContaining("journal");
-            damaged.server.close();
-            damaged.start();
-            assertThatThrownBy(damaged::reopen)
+            corrupt.server.close();
+            corrupt.start();
+            assertThatThrownBy(corrupt::reopen)
                     .as("though the journal was reset")
                     .isInstanceOf(LogCorruptedException.class);
-            damaged.server.remove(cluster.group);
-            assertThat(damaged.server.stored()).isEmpty();
+            corrupt.server.remove(cluster.group);
+            assertThat(corrupt.server.stored()).isEmpty();
         }
     }
 
@@ -271,7 +271,7 @@ final class CorruptLogIT {
         try (TestCluster cluster = TestCluster.of(1, root)) {
             TestCluster.Node node = cluster.leader();
             node.stop();
-            GroupFiles files = new GroupFiles(node.folder);
+            GroupFiles files = new GroupFiles(node.directory);
             files.deleteLog(cluster.group);
             files.update(cluster.group, entry -> entry.with(0, GroupFiles.Phase.FORMING));
             node.start();

@@ -79,7 +79,7 @@ class FlushScheduleTest {
                 new FlushedAtOnce(),
                 EACH_HUNDRED,
                 share,
-                RatisConfig.Kept.DEFAULT,
+                RatisConfig.Retention.DEFAULT,
                 flushed::add,
                 (message, cause) -> {
                     throw new AssertionError(message, cause);

@@ -23,11 +23,11 @@ final class GroupMemoryIT {
     @Test
     void reservesCapacityForRequiredGroups() {
         GroupMemory memory = new GroupMemory(16);
-        assertThat(memory.room(0)).isEqualTo(15);
-        assertThat(memory.room(15)).isZero();
+        assertThat(memory.replicaCapacity(0)).isEqualTo(15);
+        assertThat(memory.replicaCapacity(15)).isZero();
         assertThat(memory.hasCapacity(15)).isTrue();
         assertThat(memory.hasCapacity(16)).isFalse();
-        assertThat(memory.room(20)).isZero();
+        assertThat(memory.replicaCapacity(20)).isZero();
     }
 
     @Test
@@ -35,7 +35,7 @@ final class GroupMemoryIT {
         RatisConfig config = RatisConfig.of(SELF, "127.0.0.1", 0, root);
         try (RatisReplicationServer server = server(config, 1)) {
             create(server, new GroupId(7));
-            assertThat(server.room()).isZero();
+            assertThat(server.replicaCapacity()).isZero();
             assertThatThrownBy(() -> create(server, new GroupId(8)))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("there is no memory for g8")
@@ -58,7 +58,7 @@ final class GroupMemoryIT {
             server.open(
                     group,
                     new RecordingStateMachine(new RecordingStateMachine.Disk(), replica -> null));
-            assertThat(server.room()).isZero();
+            assertThat(server.replicaCapacity()).isZero();
         }
     }
 

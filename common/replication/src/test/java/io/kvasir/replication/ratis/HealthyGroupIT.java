@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -71,18 +71,18 @@ final class HealthyGroupIT {
         TestCluster.Node leader = cluster.leader();
         TestCluster.Node follower = cluster.except(leader).getFirst();
         assertThat(result(follower.log.append(bytes("x"))))
-                .isInstanceOf(AppendResult.Refused.class);
-        assertThat(result(follower.log.readFence())).isInstanceOf(FenceResult.Failed.class);
+                .isInstanceOf(AppendResult.Rejected.class);
+        assertThat(result(follower.log.readBarrier())).isInstanceOf(ReadIndexResult.Failed.class);
         assertThat(result(leader.log.append(new byte[leader.log.entryBytesMax() + 1])))
-                .isInstanceOf(AppendResult.Refused.class);
+                .isInstanceOf(AppendResult.Rejected.class);
         assertThat(result(leader.log.append(new byte[leader.log.entryBytesMax()])))
                 .isInstanceOf(AppendResult.Committed.class);
         for (int i = 0; i < 20; i++) {
             AppendResult.Committed written =
                     (AppendResult.Committed) result(leader.log.append(bytes("w" + i)));
-            assertThat(result(leader.log.readFence()))
+            assertThat(result(leader.log.readBarrier()))
                     .isInstanceOfSatisfying(
-                            FenceResult.Passed.class,
+                            ReadIndexResult.Passed.class,
                             passed ->
                                     assertThat(passed.appliedIndex())
                                             .isGreaterThanOrEqualTo(written.position().index()));

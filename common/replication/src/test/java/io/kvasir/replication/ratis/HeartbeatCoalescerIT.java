@@ -4,8 +4,8 @@ import static io.kvasir.replication.ratis.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.leader.FollowerTap;
@@ -85,8 +85,8 @@ final class HeartbeatCoalescerIT {
             lose(COALESCED.negate().and(request -> isFrom(old, request)));
             var _ = leader.log.append(bytes("stuck"));
             assertThat(cluster.leaderExcept(leader)).isNotSameAs(leader);
-            assertThat(TestCluster.result(leader.log.readFence()))
-                    .isInstanceOf(FenceResult.Failed.class);
+            assertThat(TestCluster.result(leader.log.readBarrier()))
+                    .isInstanceOf(ReadIndexResult.Failed.class);
         }
     }
 
@@ -133,7 +133,7 @@ final class HeartbeatCoalescerIT {
             TestCluster.Node leader = cluster.leader();
             HeartbeatCoalescer heartbeats =
                     new HeartbeatCoalescer(
-                            RatisConfig.of(leader.id, "127.0.0.1", leader.port, leader.folder),
+                            RatisConfig.of(leader.id, "127.0.0.1", leader.port, leader.directory),
                             channels,
                             Long.MAX_VALUE,
                             metrics);

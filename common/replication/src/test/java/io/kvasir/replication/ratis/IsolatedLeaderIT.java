@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
+import io.kvasir.replication.ReadIndexResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class IsolatedLeaderIT {
             TestCluster.Node old = cluster.leader();
             cluster.write("before");
             // Ratis caches the first read barrier after a commit as confirmed.
-            assertThat(result(old.log.readFence())).isInstanceOf(FenceResult.Passed.class);
+            assertThat(result(old.log.readBarrier())).isInstanceOf(ReadIndexResult.Passed.class);
 
             AtomicLong acknowledged = new AtomicLong();
             AtomicBoolean running = new AtomicBoolean(true);
@@ -40,9 +40,9 @@ final class IsolatedLeaderIT {
                             .start(() -> {
                                 while (running.get()) {
                                     long floor = acknowledged.get();
-                                    FenceResult fence = result(old.log.readFence());
+                                    ReadIndexResult barrier = result(old.log.readBarrier());
                                     ended.incrementAndGet();
-                                    if (fence instanceof FenceResult.Passed passed
+                                    if (barrier instanceof ReadIndexResult.Passed passed
                                             && passed.appliedIndex() < floor) {
                                         stale.add(passed + " below " + floor);
                                     }
@@ -91,7 +91,7 @@ final class IsolatedLeaderIT {
             assertThat(trickle)
                     .isNotEmpty()
                     .allSatisfy(append ->
-                            assertThat(result(append)).isInstanceOf(AppendResult.Refused.class));
+                            assertThat(result(append)).isInstanceOf(AppendResult.Rejected.class));
         }
     }
 
@@ -101,7 +101,7 @@ final class IsolatedLeaderIT {
             TestCluster.Node leader = cluster.leader();
             cluster.write("before");
             cluster.isolate(leader);
-            assertThat(result(leader.log.readFence())).isInstanceOf(FenceResult.Failed.class);
+            assertThat(result(leader.log.readBarrier())).isInstanceOf(ReadIndexResult.Failed.class);
         }
     }
 

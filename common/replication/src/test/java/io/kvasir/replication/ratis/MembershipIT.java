@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -33,7 +33,7 @@ final class MembershipIT {
     /// A short log retention, so that a late replica needs a snapshot.
     private static RatisConfig forgetful(RatisConfig config) {
         return config.withFlush(new RatisConfig.Flush(5, 1 << 20, Duration.ofHours(1)))
-                .withKept(new RatisConfig.Kept(1, 1));
+                .withKept(new RatisConfig.Retention(1, 1));
     }
 
     private static RatisConfig withAppendWait(RatisConfig config, Duration wait) {
@@ -90,7 +90,7 @@ final class MembershipIT {
             TestCluster.heal();
             change(cluster, others);
             former.remove();
-            assertThat(result(inFlight)).isInstanceOf(AppendResult.Refused.class);
+            assertThat(result(inFlight)).isInstanceOf(AppendResult.Rejected.class);
         }
     }
 
@@ -158,7 +158,8 @@ final class MembershipIT {
                     leader.log.changeMembers(cluster.members());
             int passed = 0;
             while (!adding.isDone()) {
-                passed += result(leader.log.readFence()) instanceof FenceResult.Passed ? 1 : 0;
+                passed +=
+                        result(leader.log.readBarrier()) instanceof ReadIndexResult.Passed ? 1 : 0;
             }
             assertThat(result(adding)).isInstanceOf(MembershipResult.Done.class);
             TestCluster.Node removed =
@@ -167,10 +168,11 @@ final class MembershipIT {
                     cluster.members().stream().filter(m -> !m.equals(removed.member())).toList();
             CompletableFuture<MembershipResult> removing = leader.log.changeMembers(three);
             while (!removing.isDone()) {
-                passed += result(leader.log.readFence()) instanceof FenceResult.Passed ? 1 : 0;
+                passed +=
+                        result(leader.log.readBarrier()) instanceof ReadIndexResult.Passed ? 1 : 0;
             }
             assertThat(result(removing)).isInstanceOf(MembershipResult.Done.class);
-            assertThat(result(leader.log.readFence())).isInstanceOf(FenceResult.Passed.class);
+            assertThat(result(leader.log.readBarrier())).isInstanceOf(ReadIndexResult.Passed.class);
             assertThat(passed).isPositive();
             removed.server.remove(cluster.group);
             cluster.write("two");

@@ -26,7 +26,7 @@ class OwnAddressTest {
     private static final ReplicaId SELF = ReplicaId.parse("node-1.000000000001");
     private static final ReplicaId OTHER = ReplicaId.parse("node-2.000000000002");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static OwnAddress at(String host, int port) {
         return new OwnAddress(host + ":" + port, host, port);
@@ -34,15 +34,15 @@ class OwnAddressTest {
 
     @Test
     void rejectsAddressThatNoGroupExpects() throws IOException {
-        assertThatCode(() -> at("127.0.0.1", 7601).requireKnown(folder.resolve("new"), SELF))
+        assertThatCode(() -> at("127.0.0.1", 7601).requireKnown(directory.resolve("new"), SELF))
                 .doesNotThrowAnyException();
         configure(1, "127.0.0.1:7601");
-        assertThatCode(() -> at("127.0.0.1", 7601).requireKnown(folder, SELF))
+        assertThatCode(() -> at("127.0.0.1", 7601).requireKnown(directory, SELF))
                 .doesNotThrowAnyException();
-        assertThatThrownBy(() -> at("127.0.0.1", 7611).requireKnown(folder, SELF))
+        assertThatThrownBy(() -> at("127.0.0.1", 7611).requireKnown(directory, SELF))
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContainingAll("127.0.0.1:7601", "127.0.0.1:7611", "raft-port");
-        assertThatThrownBy(() -> at("127.0.0.2", 7601).requireKnown(folder, SELF))
+        assertThatThrownBy(() -> at("127.0.0.2", 7601).requireKnown(directory, SELF))
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContainingAll("127.0.0.1:7601", "127.0.0.2:7601", "host");
     }
@@ -52,18 +52,18 @@ class OwnAddressTest {
     void acceptsAddressThatSomeGroupsExpect() throws IOException {
         configure(1, "127.0.0.1:7601");
         configure(2, "127.0.0.1:7611");
-        assertThatCode(() -> at("127.0.0.1", 7611).requireKnown(folder, SELF))
+        assertThatCode(() -> at("127.0.0.1", 7611).requireKnown(directory, SELF))
                 .doesNotThrowAnyException();
     }
 
     @Test
     void usesInitialMembersUntilConfigurationIsStored() throws IOException {
-        GroupFiles files = new GroupFiles(folder);
+        GroupFiles files = new GroupFiles(directory);
         GroupId group = new GroupId(3);
         Files.createDirectories(files.log(group));
         List<Member> members = List.of(new Member(SELF, "a:1"), new Member(OTHER, "b:1"));
         files.write(group, new Entry(members, 0, Phase.WHOLE));
-        assertThat(OwnAddress.known(folder, SELF)).containsEntry(group, "a:1").hasSize(1);
+        assertThat(OwnAddress.known(directory, SELF)).containsEntry(group, "a:1").hasSize(1);
     }
 
     @Test
@@ -77,7 +77,7 @@ class OwnAddressTest {
     }
 
     private void configure(long group, String address) throws IOException {
-        Path log = new GroupFiles(folder).log(new GroupId(group)).resolve("current");
+        Path log = new GroupFiles(directory).log(new GroupId(group)).resolve("current");
         Files.createDirectories(log);
         RaftConfigurationProto peers =
                 RaftConfigurationProto.newBuilder()

@@ -100,15 +100,15 @@ final class PeerGuardIT {
     @Test
     void entriesForAnotherStorageIdEndTheirStream() throws InterruptedException {
         try (TestCluster cluster = TestCluster.of(1, root)) {
-            BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
+            BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
             withChannel(
                     cluster,
                     channel -> {
                         StreamObserver<AppendEntriesRequestProto> stream =
                                 RaftServerProtocolServiceGrpc.newStub(channel)
-                                        .appendEntries(into(answers));
+                                        .appendEntries(into(responses));
                         stream.onNext(append(cluster, "n1.gone", 100));
-                        assertThat(next(answers))
+                        assertThat(next(responses))
                                 .isInstanceOfSatisfying(
                                         StatusRuntimeException.class, PeerGuardIT::assertGuarded);
                     });
@@ -158,24 +158,24 @@ final class PeerGuardIT {
                                             .setReplyId(
                                                     RatisNames.peer(follower.id).toByteString()))
                             .build();
-            BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
+            BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
             withChannel(
                     follower,
                     channel -> {
                         var stream =
                                 ClientCalls.asyncBidiStreamingCall(
                                         channel.newCall(AppendService.METHOD, CallOptions.DEFAULT),
-                                        into(answers));
+                                        into(responses));
                         List<Numbered<AppendEntriesReplyProto>> declined =
                                 List.of(new Numbered<>(7, AppendService.DECLINED));
                         await().atMost(TestCluster.LONG)
                                 .until(() -> {
                                     stream.onNext(List.of(new Numbered<>(7, meant)));
-                                    return next(answers) instanceof List<?> all
+                                    return next(responses) instanceof List<?> all
                                             && !all.equals(declined);
                                 });
                         stream.onNext(List.of(new Numbered<>(7, gone)));
-                        assertThat(next(answers)).isEqualTo(declined);
+                        assertThat(next(responses)).isEqualTo(declined);
                     });
         }
     }
@@ -187,24 +187,24 @@ final class PeerGuardIT {
                 .build();
     }
 
-    private static Object next(BlockingQueue<Object> answers) {
+    private static Object next(BlockingQueue<Object> responses) {
         try {
-            return answers.poll(TestCluster.LONG.toSeconds(), TimeUnit.SECONDS);
+            return responses.poll(TestCluster.LONG.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static <A> StreamObserver<A> into(BlockingQueue<Object> answers) {
+    private static <A> StreamObserver<A> into(BlockingQueue<Object> responses) {
         return new StreamObserver<>() {
             @Override
             public void onNext(A reply) {
-                answers.add(reply);
+                responses.add(reply);
             }
 
             @Override
             public void onError(Throwable error) {
-                answers.add(error);
+                responses.add(error);
             }
 
             @Override

@@ -9,9 +9,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ReplicationMetrics;
@@ -39,7 +39,7 @@ final class RatisReplicationIT {
         try (TestCluster cluster = TestCluster.of(1, root)) {
             cluster.write("one");
             TestCluster.Node node = cluster.leader();
-            assertThat(result(node.log.readFence())).isInstanceOf(FenceResult.Passed.class);
+            assertThat(result(node.log.readBarrier())).isInstanceOf(ReadIndexResult.Passed.class);
             node.stop();
             node.restart();
             cluster.write("two");
@@ -90,7 +90,7 @@ final class RatisReplicationIT {
             for (int i = 0; i < 20; i++) {
                 switch (result(pending.get(i))) {
                     case AppendResult.Committed _ -> assertThat(texts).contains("p" + i);
-                    case AppendResult.Refused _ -> assertThat(texts).doesNotContain("p" + i);
+                    case AppendResult.Rejected _ -> assertThat(texts).doesNotContain("p" + i);
                     case AppendResult.Unknown _ -> {}
                 }
             }
@@ -147,8 +147,8 @@ final class RatisReplicationIT {
             assertThatThrownBy(() -> FailedTransfer.begin(division))
                     .isInstanceOf(NullPointerException.class);
             assertThat(result(leader.log.append(bytes("refused"))))
-                    .asInstanceOf(type(AppendResult.Refused.class))
-                    .extracting(AppendResult.Refused::reason)
+                    .asInstanceOf(type(AppendResult.Rejected.class))
+                    .extracting(AppendResult.Rejected::reason)
                     .asString()
                     .contains("being transferred");
             cluster.write("two");
@@ -187,7 +187,7 @@ final class RatisReplicationIT {
             assertThat(last).isDone();
             assertThat(node.server.stored()).isEmpty();
             assertThat(result(node.log.append(bytes("x"))))
-                    .isInstanceOf(AppendResult.Refused.class);
+                    .isInstanceOf(AppendResult.Rejected.class);
             assertThat(node.log.status().role()).isEqualTo(ReplicaStatus.Role.STOPPED);
             // It can return only as an empty replica that a leader adds.
             node.create(List.of());
@@ -230,16 +230,16 @@ final class RatisReplicationIT {
             for (int i = 1; i <= 3; i++) {
                 cluster.add("n" + i, "a");
             }
-            List<TestCluster.Node> founders = List.copyOf(cluster.nodes.values());
-            founders.subList(0, 2).forEach(node -> node.create(cluster.members(), seed()));
+            List<TestCluster.Node> initialMembers = List.copyOf(cluster.nodes.values());
+            initialMembers.subList(0, 2).forEach(node -> node.create(cluster.members(), seed()));
             cluster.write("first");
             await().atMost(TestCluster.LONG)
                     .until(() -> cluster.leader().state.durablePosition().index() > 501);
 
-            founders.getLast().create(cluster.members(), seed());
+            initialMembers.getLast().create(cluster.members(), seed());
 
             cluster.awaitConverged();
-            assertThat(founders.getLast().state.installs).isEmpty();
+            assertThat(initialMembers.getLast().state.installs).isEmpty();
         }
     }
 

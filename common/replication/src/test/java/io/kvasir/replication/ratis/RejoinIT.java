@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.TestCluster.Node;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -157,7 +157,7 @@ final class RejoinIT {
         cluster.isolate(b);
 
         await().during(ELECTIONS).atMost(LONG).failFast(b::leads).until(() -> true);
-        assertThat(result(b.log.append(bytes("lost")))).isInstanceOf(AppendResult.Refused.class);
+        assertThat(result(b.log.append(bytes("lost")))).isInstanceOf(AppendResult.Rejected.class);
     }
 
     private void addAgain(Node node, History history) throws IOException {
@@ -166,9 +166,9 @@ final class RejoinIT {
             return;
         }
         Files.write(
-                node.folder.resolve("group/" + cluster.group.value() + ".removed"), new byte[0]);
+                node.directory.resolve("group/" + cluster.group.value() + ".removed"), new byte[0]);
         Node leader = cluster.leader();
-        FenceResult.Passed barrier = (FenceResult.Passed) result(leader.log.readFence());
+        ReadIndexResult.Passed barrier = (ReadIndexResult.Passed) result(leader.log.readBarrier());
         node.rejoin(new LogPosition(leader.log.leadership().term(), barrier.appliedIndex()));
     }
 

@@ -10,7 +10,7 @@ final class RetainedEntriesTest {
 
     @Test
     void limitsSmallEntriesByCount() {
-        RetainedEntries kept = new RetainedEntries(new RatisConfig.Kept(100, 1 << 20));
+        RetainedEntries kept = new RetainedEntries(new RatisConfig.Retention(100, 1 << 20));
         assertThat(kept.first(0)).isLessThanOrEqualTo(1);
         for (long index = 1; index <= 1000; index++) {
             kept.applied(index, 10);
@@ -20,7 +20,7 @@ final class RetainedEntriesTest {
 
     @Test
     void limitsLargeEntriesByBytes() {
-        RatisConfig.Kept limits = new RatisConfig.Kept(10_000, 100 * LARGE);
+        RatisConfig.Retention limits = new RatisConfig.Retention(10_000, 100 * LARGE);
         RetainedEntries kept = new RetainedEntries(limits);
         for (long index = 1; index <= 1000; index++) {
             kept.applied(index, LARGE);
@@ -33,7 +33,7 @@ final class RetainedEntriesTest {
 
     @Test
     void retainsMoreForLargeState() {
-        RetainedEntries kept = new RetainedEntries(new RatisConfig.Kept(10_000, 100 * LARGE));
+        RetainedEntries kept = new RetainedEntries(new RatisConfig.Retention(10_000, 100 * LARGE));
         for (long index = 1; index <= 1000; index++) {
             kept.applied(index, LARGE);
         }
@@ -43,7 +43,7 @@ final class RetainedEntriesTest {
 
     @Test
     void doesNotRetainEntriesSkippedBySnapshot() {
-        RetainedEntries kept = new RetainedEntries(new RatisConfig.Kept(100, 1 << 20));
+        RetainedEntries kept = new RetainedEntries(new RatisConfig.Retention(100, 1 << 20));
         kept.applied(1, 10);
         kept.applied(5000, 10);
         assertThat(kept.first(0)).isEqualTo(4901);

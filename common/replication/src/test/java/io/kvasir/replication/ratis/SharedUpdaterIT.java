@@ -65,7 +65,7 @@ final class SharedUpdaterIT {
             node.stop();
             node.start();
             node.state = new RecordingStateMachine(node.state.disk(), _ -> null);
-            node.state.beforeApply = () -> deleteClosedSegments(node.folder);
+            node.state.beforeApply = () -> deleteClosedSegments(node.directory);
             node.log = node.server.open(cluster.group, node.state);
 
             await().atMost(TestCluster.LONG).until(() -> !cluster.fatal.isEmpty());
@@ -78,8 +78,8 @@ final class SharedUpdaterIT {
         }
     }
 
-    private static void deleteClosedSegments(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void deleteClosedSegments(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
                 if (file.getFileName().toString().matches("log_\\d+-\\d+")) {
                     Files.delete(file);

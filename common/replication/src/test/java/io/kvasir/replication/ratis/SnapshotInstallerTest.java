@@ -26,7 +26,7 @@ final class SnapshotInstallerTest {
     @Test
     void installsNoSnapshotAfterFatalFailure() {
         List<String> ended = new CopyOnWriteArrayList<>();
-        List<GroupId> asked = new CopyOnWriteArrayList<>();
+        List<GroupId> requested = new CopyOnWriteArrayList<>();
         SnapshotInstaller installer =
                 new SnapshotInstaller(
                         2,
@@ -42,7 +42,7 @@ final class SnapshotInstallerTest {
 
                     @Override
                     public LogPosition install(Member source, LogPosition atLeast) {
-                        asked.add(group());
+                        requested.add(group());
                         throw new IllegalStateException("put in place by half");
                     }
                 };
@@ -50,7 +50,7 @@ final class SnapshotInstallerTest {
             assertThatThrownBy(() -> installer.install(broken, SOURCE, LogPosition.NONE).get());
         }
         installer.close();
-        assertThat(asked).hasSize(1);
+        assertThat(requested).hasSize(1);
         assertThat(ended).hasSize(1);
     }
 
@@ -62,7 +62,7 @@ final class SnapshotInstallerTest {
         SnapshotInstaller installer =
                 new SnapshotInstaller(
                         2, Duration.ofHours(1), (message, cause) -> {}, ReplicationMetrics.NONE);
-        SnapshotInstaller.Target refused =
+        SnapshotInstaller.Target rejected =
                 new SnapshotInstaller.Target() {
                     @Override
                     public GroupId group() {
@@ -75,7 +75,7 @@ final class SnapshotInstallerTest {
                         throw new IOException("the replica is damaged");
                     }
                 };
-        CompletableFuture<?> copy = installer.install(refused, SOURCE, LogPosition.NONE);
+        CompletableFuture<?> copy = installer.install(rejected, SOURCE, LogPosition.NONE);
         installer.leads(group, SOURCE.replica());
         assertThat(copy).isNotDone();
         installer.leads(group, new ReplicaId(new NodeId("n2"), new StorageId("b")));

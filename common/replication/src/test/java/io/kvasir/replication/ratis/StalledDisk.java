@@ -12,7 +12,7 @@ final class StalledDisk implements LogWriter.Log {
 
     /// The writer is blocked when this returns.
     StalledDisk(LogWriter writer) throws InterruptedException {
-        writer.turns(this).ask();
+        writer.turns(this).request();
         stalled.await();
     }
 

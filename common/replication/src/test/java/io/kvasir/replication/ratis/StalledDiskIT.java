@@ -4,9 +4,9 @@ import static io.kvasir.replication.ratis.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class StalledDiskIT {
 
     private void assertThatTheOtherGroupIsServed() {
         ReplicatedLog leader = otherGroup.stream().filter(StalledDiskIT::leads).findAny().get();
-        assertThat(result(leader.readFence())).isInstanceOf(FenceResult.Passed.class);
+        assertThat(result(leader.readBarrier())).isInstanceOf(ReadIndexResult.Passed.class);
     }
 
     private void fillWriteQueue() throws IOException {

@@ -29,9 +29,8 @@ final class TermClientIT {
 
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
     private final PeerChannels channels = new PeerChannels(null);
-    private final TermClient questions =
-            new TermClient(channels, clock, TimeUnit.SECONDS.toNanos(3));
-    private final List<Long> answers = new CopyOnWriteArrayList<>();
+    private final TermClient queries = new TermClient(channels, clock, TimeUnit.SECONDS.toNanos(3));
+    private final List<Long> responses = new CopyOnWriteArrayList<>();
     private final AtomicInteger late = new AtomicInteger();
     private volatile boolean silent;
     private final Server server = serve();
@@ -39,7 +38,7 @@ final class TermClientIT {
 
     /// A fake service that responds to each query with the next number, or not at all.
     private Server serve() {
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger requested = new AtomicInteger();
         try {
             return NettyServerBuilder.forPort(0)
                     .addService(
@@ -47,7 +46,7 @@ final class TermClientIT {
                                     .addMethod(
                                             TermService.METHOD,
                                             ServerCalls.asyncBidiStreamingCall(
-                                                    replies -> counting(asked, replies)))
+                                                    replies -> counting(requested, replies)))
                                     .build())
                     .build()
                     .start();
@@ -56,15 +55,15 @@ final class TermClientIT {
         }
     }
 
-    private StreamObserver<TermService.Question> counting(
-            AtomicInteger asked, StreamObserver<Long> replies) {
+    private StreamObserver<TermService.TermQuery> counting(
+            AtomicInteger requested, StreamObserver<Long> replies) {
         return new StreamObserver<>() {
             @Override
-            public void onNext(TermService.Question question) {
-                assertThat(question.group()).isEqualTo(GROUP);
-                assertThat(question.follower().toStringUtf8()).isEqualTo("n1.a");
+            public void onNext(TermService.TermQuery query) {
+                assertThat(query.group()).isEqualTo(GROUP);
+                assertThat(query.follower().toStringUtf8()).isEqualTo("n1.a");
                 if (!silent) {
-                    replies.onNext((long) asked.incrementAndGet());
+                    replies.onNext((long) requested.incrementAndGet());
                 }
             }
 
@@ -78,20 +77,20 @@ final class TermClientIT {
 
     @AfterEach
     void close() {
-        questions.close();
+        queries.close();
         channels.close();
         server.shutdownNow();
         clock.shutdownNow();
     }
 
-    private boolean ask() {
-        return questions.ask(
+    private boolean query() {
+        return queries.query(
                 RaftPeer.newBuilder().setId("n1.a").setAddress(address).build(),
                 GROUP,
                 new TermClient.Callback() {
                     @Override
-                    public void answered(long term) {
-                        answers.add(term);
+                    public void onResponse(long term) {
+                        responses.add(term);
                     }
 
                     @Override
@@ -104,23 +103,23 @@ final class TermClientIT {
     @Test
     void deliversResponsesInRequestOrder() {
         for (int i = 0; i < 5; i++) {
-            assertThat(ask()).isTrue();
+            assertThat(query()).isTrue();
         }
         await().atMost(TestCluster.LONG)
-                .untilAsserted(() -> assertThat(answers).containsExactly(1L, 2L, 3L, 4L, 5L));
+                .untilAsserted(() -> assertThat(responses).containsExactly(1L, 2L, 3L, 4L, 5L));
     }
 
     @Test
     void reportsSilentServerThenBacksOff() {
         silent = true;
-        assertThat(ask()).isTrue();
+        assertThat(query()).isTrue();
         await().atMost(TestCluster.LONG).untilAsserted(() -> assertThat(late).hasValue(1));
         await().atMost(TestCluster.LONG)
-                .untilAsserted(() -> assertThat(answers).containsExactly(TermService.UNKNOWN));
-        assertThat(ask()).isFalse();
+                .untilAsserted(() -> assertThat(responses).containsExactly(TermService.UNKNOWN));
+        assertThat(query()).isFalse();
         silent = false;
-        await().atMost(TestCluster.LONG).until(this::ask);
-        await().atMost(TestCluster.LONG).untilAsserted(() -> assertThat(answers).endsWith(1L));
+        await().atMost(TestCluster.LONG).until(this::query);
+        await().atMost(TestCluster.LONG).untilAsserted(() -> assertThat(responses).endsWith(1L));
         assertThat(late.get()).isLessThanOrEqualTo(2);
     }
 
@@ -128,7 +127,7 @@ final class TermClientIT {
     @Test
     void abandonsSilentServerWhileNetworkThreadsAreBusy() {
         silent = true;
-        assertThat(ask()).isTrue();
+        assertThat(query()).isTrue();
         await().atMost(TestCluster.LONG).untilAsserted(() -> assertThat(late).hasValue(1));
         CompletableFuture<Void> free = new CompletableFuture<>();
         try {
@@ -136,8 +135,9 @@ final class TermClientIT {
                 channels.execute(free::join);
             }
             await().atMost(TestCluster.LONG)
-                    .untilAsserted(() -> assertThat(answers).containsExactly(TermService.UNKNOWN));
-            assertThat(ask()).isFalse();
+                    .untilAsserted(
+                            () -> assertThat(responses).containsExactly(TermService.UNKNOWN));
+            assertThat(query()).isFalse();
         } finally {
             free.complete(null);
         }
@@ -148,11 +148,12 @@ final class TermClientIT {
     @Test
     void reportsUnknownTermWhenConnectionIsRefused() throws InterruptedException {
         server.shutdownNow().awaitTermination();
-        if (ask()) {
+        if (query()) {
             await().atMost(TestCluster.LONG)
-                    .untilAsserted(() -> assertThat(answers).containsExactly(TermService.UNKNOWN));
+                    .untilAsserted(
+                            () -> assertThat(responses).containsExactly(TermService.UNKNOWN));
         } else {
-            assertThat(answers).isEmpty();
+            assertThat(responses).isEmpty();
         }
     }
 }

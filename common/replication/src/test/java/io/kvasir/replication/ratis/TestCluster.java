@@ -55,22 +55,22 @@ final class TestCluster implements AutoCloseable {
 
     final class Node {
         final ReplicaId id;
-        final Path folder;
+        final Path directory;
         RecordingStateMachine state;
         RatisReplicationServer server;
         ReplicatedLog log;
         int port;
 
-        Node(ReplicaId id, Path folder) {
+        Node(ReplicaId id, Path directory) {
             this.id = id;
-            this.folder = folder;
+            this.directory = directory;
         }
 
         void start() {
             try {
                 RatisConfig config =
                         settings.apply(
-                                RatisConfig.of(id, "127.0.0.1", port, folder)
+                                RatisConfig.of(id, "127.0.0.1", port, directory)
                                         .withElectionTimeouts(TIMEOUT_MIN, TIMEOUT_MAX)
                                         .withInstalls(1, Duration.ofMillis(100)));
                 server =
@@ -191,7 +191,8 @@ final class TestCluster implements AutoCloseable {
         this.settings = settings;
         this.metrics = metrics;
         CodeInjectionForTesting.put(
-                ReadIndexQueries.ASKING, (local, remote, _) -> CUT.contains(local + ">" + remote));
+                ReadIndexQueries.QUERYING,
+                (local, remote, _) -> CUT.contains(local + ">" + remote));
         for (String point : List.of("appendEntries", "requestVote", "installSnapshot")) {
             CodeInjectionForTesting.put(
                     "RaftServerImpl." + point,

@@ -13,7 +13,7 @@ import io.kvasir.proto.LeaderTrailer;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.retry.Backoff;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import io.kvasir.routing.rpc.CallResult;
 import io.kvasir.routing.rpc.UnaryCall;
 import java.util.LinkedHashMap;
@@ -165,7 +165,7 @@ public final class ControlPlane implements AutoCloseable {
 
         private void ended(String at, CallResult<R> result) {
             switch (result) {
-                case CallResult.Answered<R> answered -> reply.complete(answered.reply());
+                case CallResult.Responded<R> responded -> reply.complete(responded.reply());
                 case CallResult.Failed<R> failed -> failed(at, failed);
             }
         }
@@ -178,7 +178,7 @@ public final class ControlPlane implements AutoCloseable {
                             : RequestFailure.of(
                                     ErrorCode.UNAVAILABLE,
                                     "no control plane leader could be found");
-            if (!RetryRules.mayRetry(failure, write ? Repeat.UNSAFE : Repeat.SAFE)) {
+            if (!RetryRules.mayRetry(failure, write ? Idempotency.UNSAFE : Idempotency.SAFE)) {
                 reply.completeExceptionally(failure.toException());
                 return;
             }

@@ -8,7 +8,7 @@ public interface RoutingEvents {
     RoutingEvents NONE = new RoutingEvents() {};
 
     /// An attempt at a node ended, successfully or not.
-    default void attempted(NodeId node, String method, long nanos, boolean answered) {}
+    default void attempted(NodeId node, String method, long nanos, boolean responded) {}
 
     /// A node corrected the cached map or leader.
     default void redirected(ErrorCode correction) {}

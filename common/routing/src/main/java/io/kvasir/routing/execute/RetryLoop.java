@@ -71,7 +71,7 @@ public abstract class RetryLoop {
                 sent,
                 attempt -> {
                     switch (attempt) {
-                        case Attempt.Answered<R> response -> handler.accept(response.reply());
+                        case Attempt.Responded<R> response -> handler.accept(response.reply());
                         case Attempt.Failed<R> failed -> retryOrFail(failed);
                     }
                 });

@@ -13,7 +13,7 @@ import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.execute.call.RetrySchedule;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import io.kvasir.routing.session.SessionToken;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,10 +44,10 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
             return write.operation().getSerializedSize();
         }
 
-        Repeat repeat() {
+        Idempotency repeat() {
             return write.operation().getClientRequestToken().isEmpty()
-                    ? Repeat.UNSAFE
-                    : Repeat.SAFE;
+                    ? Idempotency.UNSAFE
+                    : Idempotency.SAFE;
         }
     }
 
@@ -82,7 +82,7 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
         boolean safe = true;
         for (Write write : writes) {
             request.addOperations(write.write.operation());
-            safe &= write.repeat() == Repeat.SAFE;
+            safe &= write.repeat() == Idempotency.SAFE;
         }
         Deadline until =
                 safe

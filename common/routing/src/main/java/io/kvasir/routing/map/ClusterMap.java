@@ -208,15 +208,15 @@ public final class ClusterMap {
 
     /// This map with the partitions that a storage node reports; the same instance if none is
     /// newer.
-    public ClusterMap corrected(List<Partition> held) {
+    public ClusterMap corrected(List<Partition> owners) {
         PartitionMap present = partitions;
         if (present == null) {
             return this;
         }
         List<Partition> newer =
-                held.stream()
+                owners.stream()
                         .filter(partition ->
-                                isNewer(partition, present.overlapping(partition.range()), held))
+                                isNewer(partition, present.overlapping(partition.range()), owners))
                         .toList();
         if (newer.isEmpty()) {
             return this;
@@ -273,19 +273,19 @@ public final class ClusterMap {
     ///
     /// @param reported all partitions that the node holds
     private static boolean isNewer(
-            Partition held, List<Partition> overlapped, List<Partition> reported) {
+            Partition owners, List<Partition> overlapped, List<Partition> reported) {
         long idMax = 0;
         for (Partition known : overlapped) {
-            if (known.id().equals(held.id())) {
-                int byEpoch = held.epoch().compareTo(known.epoch());
-                return byEpoch > 0 || (byEpoch == 0 && isCut(known.range(), held.range()));
+            if (known.id().equals(owners.id())) {
+                int byEpoch = owners.epoch().compareTo(known.epoch());
+                return byEpoch > 0 || (byEpoch == 0 && isCut(known.range(), owners.range()));
             }
             if (reported.stream().anyMatch(each -> isBehind(each, known))) {
                 return false;
             }
             idMax = Math.max(idMax, known.id().value());
         }
-        return held.id().value() > idMax;
+        return owners.id().value() > idMax;
     }
 
     private static boolean isBehind(Partition reported, Partition known) {

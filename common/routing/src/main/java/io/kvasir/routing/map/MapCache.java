@@ -104,8 +104,8 @@ public final class MapCache {
     }
 
     /// @return whether the node knew more than the map did
-    public boolean correct(List<Partition> held) {
-        return change(present -> present.corrected(held));
+    public boolean correct(List<Partition> owners) {
+        return change(present -> present.corrected(owners));
     }
 
     public void learnTable(Table table) {

@@ -108,8 +108,9 @@ public final class MapWatcher implements AutoCloseable {
             consecutiveRejections = 0;
             failures = 0;
             connected = true;
-        } catch (InvalidArgumentException refused) {
-            LOG.error("Rejected a map update and kept the previous map: {}", refused.getMessage());
+        } catch (InvalidArgumentException rejection) {
+            LOG.error(
+                    "Rejected a map update and kept the previous map: {}", rejection.getMessage());
             from.cancel("an update was rejected");
         }
     }

@@ -17,9 +17,9 @@ import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.routing.limit.Reserve;
 import io.kvasir.routing.rpc.CallResult;
-import io.kvasir.routing.rpc.Silence;
 import io.kvasir.routing.rpc.Timer;
 import io.kvasir.routing.rpc.UnaryCall;
+import io.kvasir.routing.rpc.UnresponsiveDetector;
 import io.kvasir.routing.rpc.WriteManyCall;
 import io.kvasir.routing.rpc.WriteManyCall.Ended;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class NodeConnection {
 
     /// A node that refuses connections is back as soon as it has started. A silent node costs each
     /// request a timeout, so it is avoided for longer. Both times double while failures continue.
-    private static final long AVOID_REFUSING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long AVOID_UNREACHABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long AVOID_SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int AVOID_DOUBLINGS_MAX = 2;
@@ -67,7 +67,7 @@ public final class NodeConnection {
     private final Reserve<Integer> reserve = new Reserve<>(IN_FLIGHT_MAX);
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile double latencyNanos;
-    private final Silence silence;
+    private final UnresponsiveDetector silence;
     private final NodeBatcher writes;
     private volatile boolean avoided;
     private volatile long avoidedUntil;
@@ -81,7 +81,7 @@ public final class NodeConnection {
         this.node = node;
         this.channel = channel;
         this.nanoTime = nanoTime;
-        this.silence = new Silence(nanoTime.getAsLong());
+        this.silence = new UnresponsiveDetector(nanoTime.getAsLong());
         this.takesManyFromNanos = nanoTime.getAsLong();
         this.writes = new NodeBatcher(new Writes(), timer);
     }
@@ -247,18 +247,18 @@ public final class NodeConnection {
 
     private void observe(CallResult<?> result, long startNanos, long nowNanos, boolean waits) {
         switch (result) {
-            case CallResult.Answered<?> answered -> {
+            case CallResult.Responded<?> responded -> {
                 if (!waits) {
                     // A lost update among threads costs one sample of many.
                     double before = latencyNanos;
                     latencyNanos = before + LATENCY_WEIGHT * (nowNanos - startNanos - before);
                 }
-                silence.answered(nowNanos);
+                silence.onResponse(nowNanos);
                 avoided = false;
             }
             case CallResult.Failed<?> failed -> {
                 switch (failed.status().getStatus().getCode()) {
-                    case UNAVAILABLE -> avoid(AVOID_REFUSING_NANOS);
+                    case UNAVAILABLE -> avoid(AVOID_UNREACHABLE_NANOS);
                     case DEADLINE_EXCEEDED -> {
                         if (silence.missed(startNanos, nowNanos)) {
                             avoid(AVOID_SILENT_NANOS);

@@ -55,9 +55,9 @@ public final class Replicas {
             return connection;
         }
         List<NodeConnection> held = connections(map, partition);
-        List<NodeConnection> answering =
+        List<NodeConnection> responsive =
                 held.stream().filter(candidate -> !candidate.isAvoided()).toList();
-        List<NodeConnection> candidates = answering.isEmpty() ? held : answering;
+        List<NodeConnection> candidates = responsive.isEmpty() ? held : responsive;
         return candidates.isEmpty()
                 ? connection
                 : Optional.of(candidates.get(failures % candidates.size()));

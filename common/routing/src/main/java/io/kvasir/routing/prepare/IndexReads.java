@@ -20,10 +20,10 @@ public final class IndexReads {
     private IndexReads() {}
 
     /// @throws InvalidArgumentException if the index cannot serve the request
-    static void check(ItemOrder order, ByIndex asked) {
+    static void check(ItemOrder order, ByIndex requested) {
         Index index = order.index().orElseThrow();
         if (index.isGlobal()
-                && asked.wholeItems()
+                && requested.wholeItems()
                 && index.projection().kind() != IndexProjection.Kind.ALL) {
             throw new InvalidArgumentException(
                     AttributeValue.INVALID

@@ -60,8 +60,8 @@ public final class Preparation {
         this.withExpired = withExpired;
     }
 
-    ReadOptions options(ReadOptions asked) {
-        return asked.withExpired(withExpired);
+    ReadOptions options(ReadOptions requested) {
+        return requested.withExpired(withExpired);
     }
 
     public KeyRead get(Table table, GetItem request) {

@@ -11,7 +11,7 @@ import io.kvasir.routing.rpc.CallResult;
 /// later attempt is evaluated.
 public final class RetryRules {
     /// The idempotency of a request.
-    public enum Repeat {
+    public enum Idempotency {
         /// Reads, and writes with a client request token: duplicates have no further effect.
         SAFE,
         /// Writes without a token: resent only if the failed attempt had no effect.
@@ -28,7 +28,7 @@ public final class RetryRules {
     }
 
     /// Whether the request may be sent again after this failure.
-    public static boolean mayRetry(RequestFailure failure, Repeat repeat) {
+    public static boolean mayRetry(RequestFailure failure, Idempotency repeat) {
         return switch (failure.code()) {
             case THROTTLED, NOT_LEADER, WRONG_PARTITION, NOT_CAUGHT_UP, REJECTED, UNAVAILABLE ->
                     true;
@@ -37,8 +37,8 @@ public final class RetryRules {
             // The attempt's timeout; the caller checks the request's deadline.
             case DEADLINE_EXCEEDED -> true;
             // An earlier attempt of the same transaction, which ends or is recovered in seconds.
-            case TRANSACTION_IN_PROGRESS -> repeat == Repeat.SAFE;
-            case OUTCOME_UNKNOWN, INTERNAL -> repeat == Repeat.SAFE;
+            case TRANSACTION_IN_PROGRESS -> repeat == Idempotency.SAFE;
+            case OUTCOME_UNKNOWN, INTERNAL -> repeat == Idempotency.SAFE;
             case INVALID_ARGUMENT,
                     TABLE_NOT_FOUND,
                     TABLE_ALREADY_EXISTS,
@@ -64,14 +64,14 @@ public final class RetryRules {
 
     /// Throttled reads are not retried by routers: the caller backs off, holding no resources.
     public static boolean mayRetryRead(RequestFailure failure) {
-        return failure.code() != ErrorCode.THROTTLED && mayRetry(failure, Repeat.SAFE);
+        return failure.code() != ErrorCode.THROTTLED && mayRetry(failure, Idempotency.SAFE);
     }
 
     /// The failure that a request ends with, given that an earlier attempt may have had an effect.
     public static RequestFailure last(RequestFailure failure, boolean mayHaveHadEffect) {
-        boolean told =
+        boolean reported =
                 failure.code().effect() == ErrorCode.Effect.UNKNOWN || isEvaluated(failure.code());
-        if (!mayHaveHadEffect || told) {
+        if (!mayHaveHadEffect || reported) {
             return failure;
         }
         return RequestFailure.of(

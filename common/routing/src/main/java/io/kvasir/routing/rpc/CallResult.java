@@ -15,12 +15,12 @@ public sealed interface CallResult<R> {
     /// Converts the response, if there is one.
     default <T> CallResult<T> map(Function<R, T> convert) {
         return switch (this) {
-            case Answered<R> answered -> new Answered<>(convert.apply(answered.reply()));
+            case Responded<R> responded -> new Responded<>(convert.apply(responded.reply()));
             case Failed<R> failed -> new Failed<>(failed.status(), failed.sent());
         };
     }
 
-    record Answered<R>(R reply) implements CallResult<R> {}
+    record Responded<R>(R reply) implements CallResult<R> {}
 
     /// @param sent false only where the request provably never left this process
     record Failed<R>(StatusRuntimeException status, boolean sent) implements CallResult<R> {}

@@ -55,7 +55,7 @@ public final class UnaryCall {
             if (present == null) {
                 onError(Status.INTERNAL.withDescription("an empty reply").asRuntimeException());
             } else {
-                result.complete(new CallResult.Answered<>(present));
+                result.complete(new CallResult.Responded<>(present));
             }
         }
     }

@@ -21,8 +21,8 @@ public final class WriteManyCall implements StreamObserver<WriteManyResponse> {
     public record Ended(int position, CallResult<WriteResponse> result) {
         /// Whether this is only a notice that the request waits for a lock. Its result follows.
         public boolean isWaiting() {
-            return result instanceof CallResult.Answered<WriteResponse> answered
-                    && answered.reply().getWaiting();
+            return result instanceof CallResult.Responded<WriteResponse> responded
+                    && responded.reply().getWaiting();
         }
     }
 
@@ -56,12 +56,12 @@ public final class WriteManyCall implements StreamObserver<WriteManyResponse> {
     @Override
     public void onNext(WriteManyResponse message) {
         List<Ended> ended = new ArrayList<>(message.getAnswersCount());
-        for (WriteManyResponse.Answer answer : message.getAnswersList()) {
-            if (take(answer.getPosition(), !answer.getResponse().getWaiting())) {
+        for (WriteManyResponse.Answer response : message.getAnswersList()) {
+            if (take(response.getPosition(), !response.getResponse().getWaiting())) {
                 ended.add(
                         new Ended(
-                                answer.getPosition(),
-                                new CallResult.Answered<>(answer.getResponse())));
+                                response.getPosition(),
+                                new CallResult.Responded<>(response.getResponse())));
             }
         }
         emit(ended);

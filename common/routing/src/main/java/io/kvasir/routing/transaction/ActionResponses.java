@@ -21,8 +21,8 @@ import java.util.OptionalLong;
 /// The partitions' responses to a transaction's actions, one per action.
 record ActionResponses(List<StepOutcome> outcomes) {
     /// The outcome of a part that was not sent, or not yet.
-    static final StepOutcome NOT_ASKED =
-            new StepOutcome.Answered(TransactResponse.getDefaultInstance(), Optional.empty());
+    static final StepOutcome NOT_REQUESTED =
+            new StepOutcome.Responded(TransactResponse.getDefaultInstance(), Optional.empty());
 
     ActionResponses {
         outcomes = List.copyOf(outcomes);
@@ -30,17 +30,18 @@ record ActionResponses(List<StepOutcome> outcomes) {
 
     /// Whether all parts that were sent are accepted.
     boolean areAccepted() {
-        return outcomes.stream().allMatch(each -> isAccepted(each) || each.equals(NOT_ASKED));
+        return outcomes.stream().allMatch(each -> isAccepted(each) || each.equals(NOT_REQUESTED));
     }
 
     static boolean isAccepted(StepOutcome outcome) {
-        return outcome instanceof StepOutcome.Answered answered && answered.reply().getAccepted();
+        return outcome instanceof StepOutcome.Responded responded
+                && responded.reply().getAccepted();
     }
 
     /// Whether the response shows that all nodes support `Step.Commit` and wait for locks.
     static boolean hasCommitStep(StepOutcome outcome) {
-        return outcome instanceof StepOutcome.Answered answered
-                && Level.ofWire(answered.reply().getLevel()).has(Level.COMMIT_STEP);
+        return outcome instanceof StepOutcome.Responded responded
+                && Level.ofWire(responded.reply().getLevel()).has(Level.COMMIT_STEP);
     }
 
     /// The failure of the first part that got no response.
@@ -80,8 +81,8 @@ record ActionResponses(List<StepOutcome> outcomes) {
     }
 
     private static Optional<TransactActionResult> result(StepOutcome outcome) {
-        return outcome instanceof StepOutcome.Answered answered
-                ? answered.action()
+        return outcome instanceof StepOutcome.Responded responded
+                ? responded.action()
                 : Optional.empty();
     }
 

@@ -29,7 +29,7 @@ final class PreparePhase {
     /// The number of leading parts that the commit cannot take along; at least 1.
     private final int toLock;
 
-    private int answered;
+    private int responded;
 
     /// A first attempt prepares its partitions in parallel. Later ones prepare one at a time, so
     /// that each may wait for locks.
@@ -47,7 +47,7 @@ final class PreparePhase {
                         .toList();
         this.parts = indexes.stream().map(given::get).toList();
         this.outcomes = new StepOutcome[parts.size()];
-        Arrays.fill(outcomes, ActionResponses.NOT_ASKED);
+        Arrays.fill(outcomes, ActionResponses.NOT_REQUESTED);
         int home = parts.size() - 1;
         while (home > 0 && areTogether(home - 1, home)) {
             home--;
@@ -64,39 +64,39 @@ final class PreparePhase {
     }
 
     Step nextRound() {
-        int limit = answered < toLock ? toLock : parts.size();
-        int end = answered + 1;
-        while (end < limit && (!serial || areTogether(answered, end))) {
+        int limit = responded < toLock ? toLock : parts.size();
+        int end = responded + 1;
+        while (end < limit && (!serial || areTogether(responded, end))) {
             end++;
         }
-        return new Step.Prepare(id, parts.subList(answered, end), true);
+        return new Step.Prepare(id, parts.subList(responded, end), true);
     }
 
     /// The parts without a response.
     List<StepPart> rest() {
-        return parts.subList(answered, parts.size());
+        return parts.subList(responded, parts.size());
     }
 
     /// Adds the responses for the next parts, and returns all responses so far.
-    ActionResponses add(List<StepOutcome> answers) {
-        answers.forEach(answer -> outcomes[indexes.get(answered++)] = answer);
+    ActionResponses add(List<StepOutcome> responses) {
+        responses.forEach(response -> outcomes[indexes.get(responded++)] = response);
         return new ActionResponses(Arrays.asList(outcomes));
     }
 
     /// Continues after a round, until one is rejected or the attempt can commit.
     ///
     /// @param hasCommitStep whether the cluster supports `Step.Commit`
-    Protocol<ActionResponses> after(List<StepOutcome> answers, boolean hasCommitStep) {
-        ActionResponses responses = add(answers);
-        if (responses.areAccepted() && answered < (hasCommitStep ? toLock : parts.size())) {
-            return Protocol.ask(nextRound(), Within.DEADLINE)
+    Protocol<ActionResponses> after(List<StepOutcome> replies, boolean hasCommitStep) {
+        ActionResponses responses = add(replies);
+        if (responses.areAccepted() && responded < (hasCommitStep ? toLock : parts.size())) {
+            return Protocol.send(nextRound(), Within.DEADLINE)
                     .then(more -> after(more, hasCommitStep));
         }
         if (responses.areConflictsOnly() || responses.failure().isPresent() || rest().isEmpty()) {
             return new Done<>(responses);
         }
         // A cancellation reports every failed condition.
-        return Protocol.ask(new Step.Prepare(id, rest(), false), Within.DEADLINE)
+        return Protocol.send(new Step.Prepare(id, rest(), false), Within.DEADLINE)
                 .then(more -> new Done<>(add(more)));
     }
 }

@@ -23,12 +23,12 @@ public sealed interface Protocol<T> {
     record Done<T>(T value) implements Protocol<T> {}
 
     /// Sends steps concurrently, and continues with all their outcomes.
-    record Ask<T>(
+    record Send<T>(
             List<Step> steps,
             Within within,
             Function<List<List<StepOutcome>>, Protocol<T>> following)
             implements Protocol<T> {
-        public Ask {
+        public Send {
             steps = List.copyOf(steps);
         }
     }
@@ -48,8 +48,9 @@ public sealed interface Protocol<T> {
     /// Continues with the nanoseconds of the runner's monotonic clock.
     record Now<T>(LongFunction<Protocol<T>> following) implements Protocol<T> {}
 
-    /// Starts `aside` in the background and continues without waiting.
-    record Aside<T>(Protocol<Boolean> aside, Protocol<T> following) implements Protocol<T> {}
+    /// Starts `background` in the background and continues without waiting.
+    record Background<T>(Protocol<Boolean> background, Protocol<T> following)
+            implements Protocol<T> {}
 
     /// Continues when `first` is done or the caller's deadline passes. In the latter case `first`
     /// finishes in the background.
@@ -59,24 +60,25 @@ public sealed interface Protocol<T> {
     default <R> Protocol<R> then(Function<T, Protocol<R>> next) {
         return switch (this) {
             case Done<T>(T value) -> next.apply(value);
-            case Ask<T> ask ->
-                    new Ask<>(
-                            ask.steps(),
-                            ask.within(),
-                            outcomes -> ask.following().apply(outcomes).then(next));
+            case Send<T> send ->
+                    new Send<>(
+                            send.steps(),
+                            send.within(),
+                            outcomes -> send.following().apply(outcomes).then(next));
             case Read<T> read ->
                     new Read<>(
                             read.keys(), outcomes -> read.following().apply(outcomes).then(next));
             case Pause<T> pause ->
                     new Pause<>(pause.failures(), left -> pause.following().apply(left).then(next));
             case Now<T> now -> new Now<>(nanos -> now.following().apply(nanos).then(next));
-            case Aside<T> aside -> new Aside<>(aside.aside(), aside.following().then(next));
+            case Background<T> background ->
+                    new Background<>(background.background(), background.following().then(next));
             case First<T> first -> new First<>(first.first(), first.following().then(next));
         };
     }
 
     /// Sends one step and yields its outcomes.
-    static Protocol<List<StepOutcome>> ask(Step step, Within within) {
-        return new Ask<>(List.of(step), within, outcomes -> new Done<>(outcomes.getFirst()));
+    static Protocol<List<StepOutcome>> send(Step step, Within within) {
+        return new Send<>(List.of(step), within, outcomes -> new Done<>(outcomes.getFirst()));
     }
 }

@@ -16,9 +16,9 @@ import io.kvasir.routing.request.TransactionOutcome.ActionSizes;
 import io.kvasir.routing.request.TransactionOutcome.Committed;
 import io.kvasir.routing.request.TransactionOutcome.Failed;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
-import io.kvasir.routing.transaction.Protocol.Ask;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import io.kvasir.routing.transaction.Protocol.Done;
+import io.kvasir.routing.transaction.Protocol.Send;
 import io.kvasir.routing.transaction.Protocol.Within;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
 public final class TransactionCoordinator {
     /// How long after its start an attempt may still be committed. Records are kept many times
     /// longer.
-    static final Duration LIFE = Duration.ofSeconds(60);
+    static final Duration LIFETIME = Duration.ofSeconds(60);
 
     static final int ATTEMPTS_MAX = 8;
     static final long SINGLE_ENTRY_BYTES_MAX = 800 * 1024;
@@ -95,7 +95,7 @@ public final class TransactionCoordinator {
                         transaction.fingerprint(),
                         transaction.token().isPresent(),
                         transaction.parts());
-        return Protocol.ask(execute, Within.DEADLINE)
+        return Protocol.send(execute, Within.DEADLINE)
                 .then(outcomes -> executed(state, id, new ActionResponses(outcomes)));
     }
 
@@ -133,7 +133,7 @@ public final class TransactionCoordinator {
                         transaction.keys());
         PreparePhase phase = new PreparePhase(id, state, areTogether);
         return new Protocol.Now<>(begunNanos ->
-                new Ask<>(
+                new Send<>(
                         List.of(begin, phase.nextRound()),
                         Within.DEADLINE,
                         outcomes -> begun(state, id, phase, begunNanos, outcomes)));
@@ -167,7 +167,7 @@ public final class TransactionCoordinator {
                         unprepared(state, id, begun, responses));
             }
             return new Protocol.Now<>(nowNanos ->
-                    nowNanos - begunNanos < LIFE.toNanos()
+                    nowNanos - begunNanos < LIFETIME.toNanos()
                             ? commit(state.certain(), id, phase, locks)
                             : new Protocol.First<>(
                                     TransactionRecovery.abort(id, locks),
@@ -185,7 +185,7 @@ public final class TransactionCoordinator {
                 begun instanceof StepOutcome.Failed failed
                         ? Optional.of(failed.failure())
                         : responses.failure();
-        CoordinatorState known = begun instanceof StepOutcome.Answered ? state.certain() : state;
+        CoordinatorState known = begun instanceof StepOutcome.Responded ? state.certain() : state;
         if (failure.isEmpty()) {
             return responses.areAccepted()
                     ? retry(known, id, "the attempt was aborted")
@@ -201,7 +201,7 @@ public final class TransactionCoordinator {
         // Each attempt writes log entries, so the caller backs off from a throughput limit.
         boolean overLimit =
                 failure.throttling().filter(each -> each.cause().isCapacity()).isPresent();
-        return !overLimit && RetryRules.mayRetry(failure, Repeat.SAFE)
+        return !overLimit && RetryRules.mayRetry(failure, Idempotency.SAFE)
                 ? again(state.next(id, 0, outcome))
                 : end(state, outcome);
     }
@@ -213,7 +213,7 @@ public final class TransactionCoordinator {
                 rest.isEmpty()
                         ? new Step.Decide(id, true, locks)
                         : new Step.Commit(id, rest, locks);
-        return Protocol.ask(step, Within.DEADLINE)
+        return Protocol.send(step, Within.DEADLINE)
                 .then(outcomes -> {
                     ActionResponses responses = phase.add(outcomes.subList(0, rest.size()));
                     if (outcomes.getFirst() instanceof StepOutcome.Failed failed) {
@@ -242,7 +242,7 @@ public final class TransactionCoordinator {
             ActionResponses responses,
             StepOutcome.Failed failed) {
         RequestFailure failure = failed.failure();
-        return Protocol.ask(new Step.Decide(id, false, locks), Within.DEADLINE)
+        return Protocol.send(new Step.Decide(id, false, locks), Within.DEADLINE)
                 .then(outcomes -> {
                     Optional<TransactRecord> record =
                             TransactionRecovery.record(outcomes.getFirst());
@@ -270,7 +270,7 @@ public final class TransactionCoordinator {
         Protocol<TransactionOutcome> end = end(state, new Committed(sizes));
         return record.getFinished()
                 ? end
-                : new Protocol.Aside<>(
+                : new Protocol.Background<>(
                         TransactionRecovery.carryOut(
                                 TransactionIds.fromRecord(id, record),
                                 record,
@@ -373,7 +373,7 @@ public final class TransactionCoordinator {
             return end(state, inProgress());
         }
         TransactionId other = TransactionIds.fromRecord(id, known);
-        return Protocol.ask(
+        return Protocol.send(
                         new Step.Decide(other, false, TransactionRecovery.locks(known)),
                         Within.CLEAN_UP)
                 .then(outcomes -> {

@@ -42,7 +42,7 @@ public final class TransactionRecovery {
     /// @param locked an item that the attempt is known to have locked, if any
     public static Protocol<Recovery> recover(TransactionId id, Optional<Bytes> locked) {
         List<LockedKey> seen = locked.map(key -> List.of(new LockedKey(key, 0))).orElse(List.of());
-        return Protocol.ask(new Step.Decide(id, false, seen), Within.DEADLINE)
+        return Protocol.send(new Step.Decide(id, false, seen), Within.DEADLINE)
                 .then(outcomes ->
                         record(outcomes.getFirst())
                                 .map(record ->
@@ -58,7 +58,7 @@ public final class TransactionRecovery {
     /// Resolves a lock that a strong read encountered. A committed transaction is applied. An
     /// undecided one serializes after the read.
     public static Protocol<Settlement> settle(TransactionId id, Bytes locked) {
-        return Protocol.ask(new Step.Inspect(id), Within.DEADLINE)
+        return Protocol.send(new Step.Inspect(id), Within.DEADLINE)
                 .then(outcomes -> settled(id, locked, outcomes.getFirst()));
     }
 
@@ -110,7 +110,7 @@ public final class TransactionRecovery {
     /// for the record. Recovery finishes whatever an unresponsive partition leaves undone.
     static Protocol<Boolean> abort(TransactionId id, List<LockedKey> locks) {
         Step decide = new Step.Decide(id, false, locks);
-        return new Protocol.Ask<>(
+        return new Protocol.Send<>(
                 locks.isEmpty()
                         ? List.of(decide)
                         : List.of(new Step.Resolve(id, false, locks, 0), decide),
@@ -118,8 +118,8 @@ public final class TransactionRecovery {
                 outcomes ->
                         outcomes.stream()
                                         .flatMap(List::stream)
-                                        .allMatch(StepOutcome.Answered.class::isInstance)
-                                ? new Protocol.Aside<>(
+                                        .allMatch(StepOutcome.Responded.class::isInstance)
+                                ? new Protocol.Background<>(
                                         finish(id, Within.CLEAN_UP), new Done<>(true))
                                 : new Done<>(false));
     }
@@ -134,16 +134,16 @@ public final class TransactionRecovery {
         if (step.locks().isEmpty()) {
             return new Done<>(true);
         }
-        return Protocol.ask(step, within)
+        return Protocol.send(step, within)
                 .then(outcomes ->
                         new Done<>(
                                 outcomes.stream()
-                                        .allMatch(StepOutcome.Answered.class::isInstance)));
+                                        .allMatch(StepOutcome.Responded.class::isInstance)));
     }
 
     static Protocol<Boolean> finish(TransactionId id, Within within) {
-        return Protocol.ask(new Step.Finish(id), within)
-                .then(outcomes -> new Done<>(outcomes.getFirst() instanceof StepOutcome.Answered));
+        return Protocol.send(new Step.Finish(id), within)
+                .then(outcomes -> new Done<>(outcomes.getFirst() instanceof StepOutcome.Responded));
     }
 
     static List<LockedKey> locks(TransactRecord record) {
@@ -157,8 +157,8 @@ public final class TransactionRecovery {
     }
 
     static Optional<TransactRecord> record(StepOutcome outcome) {
-        return outcome instanceof StepOutcome.Answered answered && answered.reply().hasRecord()
-                ? Optional.of(answered.reply().getRecord())
+        return outcome instanceof StepOutcome.Responded responded && responded.reply().hasRecord()
+                ? Optional.of(responded.reply().getRecord())
                 : Optional.empty();
     }
 }

@@ -58,7 +58,7 @@ class LeaderSearchTest {
         Member leader = new Member(_ -> LEADS);
         Member follower = new Member(_ -> follower(leader.address()));
 
-        assertThat(ask(true, follower.address())).isEqualTo("leader");
+        assertThat(request(true, follower.address())).isEqualTo("leader");
         assertThat(follower.calls).hasValue(1);
     }
 
@@ -66,14 +66,14 @@ class LeaderSearchTest {
     void writeSkipsAnUnreachableAddress() throws IOException {
         Member leader = new Member(_ -> LEADS);
 
-        assertThat(ask(true, unusedAddress(), leader.address())).isEqualTo("leader");
+        assertThat(request(true, unusedAddress(), leader.address())).isEqualTo("leader");
     }
 
     @Test
     void retriesALeaderlessFollowerUntilItLeads() {
         Member member = new Member(call -> call < 4 ? follower("") : LEADS);
 
-        assertThat(ask(true, member.address())).isEqualTo("leader");
+        assertThat(request(true, member.address())).isEqualTo("leader");
         assertThat(member.calls).hasValue(4);
     }
 
@@ -85,16 +85,16 @@ class LeaderSearchTest {
                                 ? Optional.of(Status.UNAVAILABLE.asRuntimeException())
                                 : LEADS);
 
-        assertThatThrownBy(() -> ask(true, member.address()))
+        assertThatThrownBy(() -> request(true, member.address()))
                 .isInstanceOfSatisfying(
                         RequestFailedException.class,
                         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
         assertThat(member.calls).hasValue(1);
-        assertThat(ask(false, member.address())).isEqualTo("leader");
+        assertThat(request(false, member.address())).isEqualTo("leader");
         assertThat(member.calls).hasValue(3);
     }
 
-    private String ask(boolean write, String... addresses) {
+    private String request(boolean write, String... addresses) {
         ControlPlane controlPlane =
                 new ControlPlane(
                         List.of(addresses),

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class RangeFanOutTest {
     private record Sent(KeyRange keys, CompletableFuture<Attempt<KeyRange>> attempt) {
         void succeed() {
-            attempt.complete(new Attempt.Answered<>(keys));
+            attempt.complete(new Attempt.Responded<>(keys));
         }
 
         void fail(ErrorCode code) {

@@ -26,14 +26,17 @@ import org.junit.jupiter.api.Test;
 /// A request is identified by its partition id, which its response carries as the applied index.
 class NodeBatcherTest {
     private record Call(
-            List<Long> partitions, Deadline deadline, Context context, Consumer<List<Ended>> told) {
-        void answer(long partition) {
+            List<Long> partitions,
+            Deadline deadline,
+            Context context,
+            Consumer<List<Ended>> listener) {
+        void respond(long partition) {
             WriteResponse response = WriteResponse.newBuilder().setAppliedIndex(partition).build();
-            end(partition, new CallResult.Answered<>(response));
+            end(partition, new CallResult.Responded<>(response));
         }
 
         void end(long partition, CallResult<WriteResponse> result) {
-            told.accept(List.of(new Ended(partitions.indexOf(partition), result)));
+            listener.accept(List.of(new Ended(partitions.indexOf(partition), result)));
         }
     }
 
@@ -49,7 +52,7 @@ class NodeBatcherTest {
         send(1, 2, 3, 4, 5, 6, 7);
         assertThat(sent()).containsExactly(List.of(1L), List.of(2L), List.of(3L), List.of(4L));
 
-        calls.getFirst().answer(1);
+        calls.getFirst().respond(1);
         assertThat(sent()).hasSize(5).last().isEqualTo(List.of(5L, 6L, 7L));
     }
 
@@ -58,8 +61,8 @@ class NodeBatcherTest {
         BatchScope.run(() -> send(1, 2, 3));
         assertThat(sent()).containsExactly(List.of(1L, 2L, 3L));
 
-        calls.getFirst().answer(3);
-        assertThat(answer(3)).isEqualTo(3);
+        calls.getFirst().respond(3);
+        assertThat(respond(3)).isEqualTo(3);
         assertThat(results.get(1L)).isNotDone();
     }
 
@@ -68,27 +71,27 @@ class NodeBatcherTest {
         BatchScope.run(() -> send(1, 2));
         var _ = results.get(2L).thenRun(() -> send(4));
         send(3);
-        calls.getFirst().answer(1);
+        calls.getFirst().respond(1);
         assertThat(sent()).hasSize(1);
 
-        calls.getFirst().answer(2);
+        calls.getFirst().respond(2);
         assertThat(sent()).containsExactly(List.of(1L, 2L), List.of(3L, 4L));
     }
 
     @Test
     void aSlowPartitionHoldsUpOthersOnceAndBriefly() {
         BatchScope.run(() -> send(1, 2));
-        calls.getFirst().answer(2);
+        calls.getFirst().respond(2);
         send(3);
         assertThat(sent()).hasSize(1);
 
         timers.forEach(Runnable::run);
-        calls.getLast().answer(3);
+        calls.getLast().respond(3);
         send(4);
         assertThat(sent()).containsExactly(List.of(1L, 2L), List.of(3L), List.of(4L));
 
-        calls.getFirst().answer(1);
-        assertThat(answer(1)).isEqualTo(1);
+        calls.getFirst().respond(1);
+        assertThat(respond(1)).isEqualTo(1);
         send(5, 6, 7, 8);
         assertThat(sent()).as("the late answer has made no room").hasSize(6);
     }
@@ -97,17 +100,17 @@ class NodeBatcherTest {
     void aRequestThatWaitsForALockHoldsUpNothing() {
         BatchScope.run(() -> send(1, 2));
         send(3, 4);
-        calls.getFirst().answer(2);
+        calls.getFirst().respond(2);
         calls.getFirst()
                 .end(
                         1,
-                        new CallResult.Answered<>(
+                        new CallResult.Responded<>(
                                 WriteResponse.newBuilder().setWaiting(true).build()));
         assertThat(results.get(1L)).isNotDone();
 
         send(5);
-        calls.getFirst().answer(1);
-        assertThat(answer(1)).isEqualTo(1);
+        calls.getFirst().respond(1);
+        assertThat(respond(1)).isEqualTo(1);
         assertThat(sent()).containsExactly(List.of(1L, 2L), List.of(3L, 4L));
     }
 
@@ -127,8 +130,8 @@ class NodeBatcherTest {
     void ignoresAStaleTimer() {
         BatchScope.run(() -> send(1, 2));
         send(3, 4);
-        calls.getFirst().answer(1);
-        calls.getFirst().answer(2);
+        calls.getFirst().respond(1);
+        calls.getFirst().respond(2);
         send(5);
 
         timers.getFirst().run();
@@ -180,8 +183,8 @@ class NodeBatcherTest {
         send(3);
         assertThat(sent()).containsExactly(List.of(1L, 2L), List.of(1L), List.of(2L), List.of(3L));
 
-        calls.get(1).answer(1);
-        assertThat(answer(1)).isEqualTo(1);
+        calls.get(1).respond(1);
+        assertThat(respond(1)).isEqualTo(1);
     }
 
     @Test
@@ -220,9 +223,9 @@ class NodeBatcherTest {
         return calls.stream().map(Call::partitions).toList();
     }
 
-    private long answer(long partition) {
-        var answered = (CallResult.Answered<WriteResponse>) results.get(partition).resultNow();
-        return answered.reply().getAppliedIndex();
+    private long respond(long partition) {
+        var responded = (CallResult.Responded<WriteResponse>) results.get(partition).resultNow();
+        return responded.reply().getAppliedIndex();
     }
 
     private final class Node implements WriteTarget {
@@ -239,10 +242,10 @@ class NodeBatcherTest {
 
         @Override
         public void writeMany(
-                List<WriteRequest> requests, Deadline deadline, Consumer<List<Ended>> told) {
+                List<WriteRequest> requests, Deadline deadline, Consumer<List<Ended>> listener) {
             List<Long> partitions =
                     requests.stream().map(each -> each.getPartition().getId()).toList();
-            calls.add(new Call(partitions, deadline, Context.current(), told));
+            calls.add(new Call(partitions, deadline, Context.current(), listener));
         }
 
         @Override

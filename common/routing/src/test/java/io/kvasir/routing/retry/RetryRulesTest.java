@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
-import io.kvasir.routing.retry.RetryRules.Repeat;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import io.kvasir.routing.rpc.CallResult;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -20,7 +20,8 @@ class RetryRulesTest {
     @EnumSource(ErrorCode.class)
     void retriesUnknownOutcomesOnlyIfIdempotent(ErrorCode code) {
         if (code.effect() == ErrorCode.Effect.UNKNOWN) {
-            assertThat(RetryRules.mayRetry(RequestFailure.of(code, ""), Repeat.UNSAFE)).isFalse();
+            assertThat(RetryRules.mayRetry(RequestFailure.of(code, ""), Idempotency.UNSAFE))
+                    .isFalse();
         }
     }
 
@@ -44,7 +45,7 @@ class RetryRulesTest {
 
     @ParameterizedTest
     @EnumSource(Status.Code.class)
-    void sentButUnansweredWriteHasAnUnknownOutcome(Status.Code status) {
+    void sentButPendingWriteHasAnUnknownOutcome(Status.Code status) {
         if (status == Status.Code.OK) {
             return;
         }

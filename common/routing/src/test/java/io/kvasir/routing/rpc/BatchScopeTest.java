@@ -13,9 +13,9 @@ class BatchScopeTest {
     @Test
     void runsDeferredWorkWhenTheScopeExits() {
         BatchScope.run(() -> {
-            answer("a");
-            BatchScope.run(() -> answer("b"));
-            answer("c");
+            respond("a");
+            BatchScope.run(() -> respond("b"));
+            respond("c");
         });
         assertThat(ran).containsExactly("a", "b", "c", "after a", "after b", "after c");
     }
@@ -23,16 +23,16 @@ class BatchScopeTest {
     @Test
     void workDeferredByDeferredWorkRunsLast() {
         BatchScope.run(() -> {
-            BatchScope.defer(() -> answer("a"));
-            BatchScope.defer(() -> answer("b"));
+            BatchScope.defer(() -> respond("a"));
+            BatchScope.defer(() -> respond("b"));
         });
         assertThat(ran).containsExactly("a", "b", "after a", "after b");
     }
 
     @Test
     void runsWorkImmediatelyOutsideAScope() {
-        answer("a");
-        answer("b");
+        respond("a");
+        respond("b");
         assertThat(ran).containsExactly("a", "after a", "b", "after b");
     }
 
@@ -40,11 +40,11 @@ class BatchScopeTest {
     void runsDeferredWorkEvenIfTheScopeThrows() {
         assertThatThrownBy(() ->
                         BatchScope.run(() -> {
-                            answer("a");
+                            respond("a");
                             throw new IllegalStateException("fault");
                         }))
                 .hasMessage("fault");
-        answer("b");
+        respond("b");
         assertThat(ran).containsExactly("a", "after a", "b", "after b");
     }
 
@@ -55,13 +55,13 @@ class BatchScopeTest {
                             BatchScope.defer(() -> {
                                 throw new IllegalStateException("fault");
                             });
-                            answer("a");
+                            respond("a");
                         }))
                 .hasMessage("fault");
         assertThat(ran).containsExactly("a", "after a");
     }
 
-    private void answer(String name) {
+    private void respond(String name) {
         ran.add(name);
         BatchScope.defer(() -> ran.add("after " + name));
     }

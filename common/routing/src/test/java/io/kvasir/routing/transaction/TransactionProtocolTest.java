@@ -39,11 +39,11 @@ class TransactionProtocolTest {
     private static final Bytes LOW = Bytes.utf8("a");
     private static final Bytes HIGH = Bytes.utf8("b");
     private static final StepOutcome FINE =
-            new StepOutcome.Answered(
+            new StepOutcome.Responded(
                     TransactResponse.newBuilder().setAccepted(true).build(),
                     Optional.of(TransactActionResult.newBuilder().setLockVersion(5).build()));
 
-    private final List<Step> asked = new ArrayList<>();
+    private final List<Step> requested = new ArrayList<>();
     private Level level = Level.FIRST;
     private final Transaction transaction =
             new Transaction(
@@ -55,13 +55,13 @@ class TransactionProtocolTest {
 
     @ParameterizedTest
     @EnumSource(names = {"WRONG_PARTITION", "LIMIT_EXCEEDED"})
-    void transactionTooLargeForOneEntryUsesTwoPhases(ErrorCode refusal) {
+    void transactionTooLargeForOneEntryUsesTwoPhases(ErrorCode rejection) {
         TransactionOutcome outcome =
-                write(true, step -> step instanceof Step.Execute ? failed(refusal) : fine(step));
+                write(true, step -> step instanceof Step.Execute ? failed(rejection) : fine(step));
         assertInstanceOf(Committed.class, outcome);
-        assertInstanceOf(Step.Execute.class, asked.get(0));
-        assertInstanceOf(Step.Begin.class, asked.get(1));
-        assertTrue(number(asked.get(1)) > number(asked.get(0)));
+        assertInstanceOf(Step.Execute.class, requested.get(0));
+        assertInstanceOf(Step.Begin.class, requested.get(1));
+        assertTrue(number(requested.get(1)) > number(requested.get(0)));
     }
 
     @Test
@@ -79,9 +79,9 @@ class TransactionProtocolTest {
                 write(false, step -> step instanceof Step.Prepare ? throttled : fine(step));
 
         assertEquals(ErrorCode.THROTTLED, code(outcome));
-        assertEquals(1, asked.stream().filter(Step.Begin.class::isInstance).count());
+        assertEquals(1, requested.stream().filter(Step.Begin.class::isInstance).count());
         assertTrue(
-                asked.stream()
+                requested.stream()
                         .anyMatch(step -> step instanceof Step.Decide decide && !decide.commit()));
     }
 
@@ -129,8 +129,8 @@ class TransactionProtocolTest {
     void singleEntryAndTwoPhaseUseTheSameRecord() {
         write(true, this::fine);
         write(false, this::fine);
-        TransactionId one = asked.get(0).transaction();
-        TransactionId two = asked.get(1).transaction();
+        TransactionId one = requested.get(0).transaction();
+        TransactionId two = requested.get(1).transaction();
         assertEquals(one.getHome(), two.getHome());
         assertEquals(one.getName(), two.getName());
         assertEquals(ByteString.copyFromUtf8("a"), one.getHome());
@@ -188,7 +188,7 @@ class TransactionProtocolTest {
                         .build();
         TransactionOutcome outcome = write(true, step -> recorded(committed));
         assertInstanceOf(Committed.class, outcome);
-        Step.Resolve resolve = assertInstanceOf(Step.Resolve.class, asked.get(1));
+        Step.Resolve resolve = assertInstanceOf(Step.Resolve.class, requested.get(1));
         assertTrue(resolve.commit());
         assertEquals(List.of(new LockedKey(HIGH, 5)), resolve.locks());
         assertEquals(committed.getAttempt(), resolve.transaction().getAttempt());
@@ -213,7 +213,7 @@ class TransactionProtocolTest {
     }
 
     @Test
-    void aDecisionWithoutAnswerIsUnknown() {
+    void aDecisionWithoutResponseIsUnknown() {
         TransactionOutcome outcome =
                 write(
                         false,
@@ -231,7 +231,7 @@ class TransactionProtocolTest {
     void theDecisionNamesTheLocksThatWereTaken() {
         write(false, this::fine);
         Step.Decide decide =
-                asked.stream()
+                requested.stream()
                         .filter(Step.Decide.class::isInstance)
                         .map(Step.Decide.class::cast)
                         .findFirst()
@@ -247,11 +247,11 @@ class TransactionProtocolTest {
                         false,
                         step ->
                                 step instanceof Step.Prepare
-                                        ? refused(ErrorCode.CONDITION_FAILED)
+                                        ? rejected(ErrorCode.CONDITION_FAILED)
                                         : fine(step));
         assertInstanceOf(Canceled.class, outcome);
         assertTrue(
-                asked.stream()
+                requested.stream()
                         .anyMatch(step -> step instanceof Step.Decide decide && !decide.commit()));
     }
 
@@ -267,7 +267,7 @@ class TransactionProtocolTest {
                                         : fine(step));
         assertEquals(ErrorCode.UNAVAILABLE, code(outcome));
         assertTrue(
-                asked.stream()
+                requested.stream()
                         .anyMatch(step ->
                                 step instanceof Step.Resolve resolve
                                         && !resolve.commit()
@@ -334,7 +334,7 @@ class TransactionProtocolTest {
                         false,
                         step ->
                                 step instanceof Step.Prepare
-                                        ? refused(ErrorCode.CONDITION_FAILED)
+                                        ? rejected(ErrorCode.CONDITION_FAILED)
                                         : fine(step));
         assertTrue(
                 ((Canceled) outcome)
@@ -344,11 +344,11 @@ class TransactionProtocolTest {
 
     @ParameterizedTest
     @EnumSource(names = {"WRONG_PARTITION", "LIMIT_EXCEEDED"})
-    void commitThatFitsNoSingleEntryFallsBackToLockingAllItems(ErrorCode refusal) {
+    void commitThatFitsNoSingleEntryFallsBackToLockingAllItems(ErrorCode rejection) {
         level = Level.COMMIT_STEP;
         assertInstanceOf(
                 Committed.class,
-                write(false, step -> step instanceof Step.Commit ? failed(refusal) : fine(step)));
+                write(false, step -> step instanceof Step.Commit ? failed(rejection) : fine(step)));
         assertEquals(List.of(HIGH, HIGH, LOW), keys(Step.Prepare.class));
     }
 
@@ -378,14 +378,14 @@ class TransactionProtocolTest {
                     Canceled.class, run(coordinator.write(transaction), step -> conflict(1)));
         }
         assertTrue(
-                asked.size()
+                requested.size()
                         <= 2 * calls
                                 + RetryBudget.RETRIES_MAX
                                 + calls / RetryBudget.TRANSACTIONS_PER_RETRY);
     }
 
     private List<Bytes> keys(Class<? extends Step> kind) {
-        return asked.stream()
+        return requested.stream()
                 .filter(kind::isInstance)
                 .flatMap(step -> step.parts().stream())
                 .map(StepPart::key)
@@ -393,43 +393,43 @@ class TransactionProtocolTest {
     }
 
     private StepOutcome withLevel(StepOutcome outcome) {
-        return outcome instanceof StepOutcome.Answered(var reply, var action)
-                ? new StepOutcome.Answered(
+        return outcome instanceof StepOutcome.Responded(var reply, var action)
+                ? new StepOutcome.Responded(
                         reply.toBuilder().setLevel(level.value()).build(), action)
                 : outcome;
     }
 
-    private TransactionOutcome write(boolean together, Function<Step, StepOutcome> answers) {
+    private TransactionOutcome write(boolean together, Function<Step, StepOutcome> responses) {
         return run(
                 new TransactionCoordinator(keys -> together, new SplittableRandom(1))
                         .write(transaction),
-                answers);
+                responses);
     }
 
-    private <T> T run(Protocol<T> protocol, Function<Step, StepOutcome> answers) {
+    private <T> T run(Protocol<T> protocol, Function<Step, StepOutcome> responses) {
         Protocol<T> at = protocol;
         while (true) {
             switch (at) {
                 case Protocol.Done<T>(T value) -> {
                     return value;
                 }
-                case Protocol.Ask<T> ask -> {
+                case Protocol.Send<T> send -> {
                     List<List<StepOutcome>> outcomes = new ArrayList<>();
-                    for (Step step : ask.steps()) {
-                        asked.add(step);
-                        StepOutcome outcome = withLevel(answers.apply(step));
+                    for (Step step : send.steps()) {
+                        requested.add(step);
+                        StepOutcome outcome = withLevel(responses.apply(step));
                         outcomes.add(step.parts().stream().map(part -> outcome).toList());
                     }
-                    at = ask.following().apply(outcomes);
+                    at = send.following().apply(outcomes);
                 }
                 case Protocol.Pause<T> pause -> at = pause.following().apply(true);
                 case Protocol.Now<T> now -> at = now.following().apply(0);
-                case Protocol.Aside<T> aside -> {
-                    var _ = run(aside.aside(), answers);
-                    at = aside.following();
+                case Protocol.Background<T> background -> {
+                    var _ = run(background.background(), responses);
+                    at = background.following();
                 }
                 case Protocol.First<T> first -> {
-                    var _ = run(first.first(), answers);
+                    var _ = run(first.first(), responses);
                     at = first.following();
                 }
                 case Protocol.Read<T> read -> throw new AssertionError("nothing is read here");
@@ -472,14 +472,14 @@ class TransactionProtocolTest {
     }
 
     private static StepOutcome recorded(TransactRecord record) {
-        return new StepOutcome.Answered(
+        return new StepOutcome.Responded(
                 TransactResponse.newBuilder().setRecord(record).build(), Optional.empty());
     }
 
-    private static StepOutcome refused(ErrorCode code) {
+    private static StepOutcome rejected(ErrorCode code) {
         TransactActionResult.Builder result = TransactActionResult.newBuilder();
         result.getErrorBuilder().setCode(code.number());
-        return new StepOutcome.Answered(
+        return new StepOutcome.Responded(
                 TransactResponse.getDefaultInstance(), Optional.of(result.build()));
     }
 
@@ -488,7 +488,7 @@ class TransactionProtocolTest {
         result.getErrorBuilder()
                 .setCode(ErrorCode.TRANSACTION_CONFLICT.number())
                 .setLockedForMs(lockedForMs);
-        return new StepOutcome.Answered(
+        return new StepOutcome.Responded(
                 TransactResponse.getDefaultInstance(), Optional.of(result.build()));
     }
 

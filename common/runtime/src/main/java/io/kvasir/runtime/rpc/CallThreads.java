@@ -66,10 +66,10 @@ final class CallThreads implements ServerInterceptor {
 
         @Override
         public void onHalfClose() {
-            threads.execute(Context.current().wrap(this::answer));
+            threads.execute(Context.current().wrap(this::respond));
         }
 
-        private void answer() {
+        private void respond() {
             try {
                 super.onHalfClose();
             } catch (RuntimeException | Error fault) {

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /// Flat settings with dotted keys. A component reads each of its keys once, which also records the
-/// default, then calls `refuseUnknown`; `described` then lists every setting with its value and
+/// default, then calls `rejectUnknown`; `described` then lists every setting with its value and
 /// source, for the log at start.
 public final class Settings {
     /// A resolved setting, with its source.
@@ -180,7 +180,7 @@ public final class Settings {
     }
 
     /// @throws SettingsException if the file or a flag sets a key that no component has read
-    public void refuseUnknown() {
+    public void rejectUnknown() {
         for (var entry : given.entrySet()) {
             if (!requested.containsKey(entry.getKey())) {
                 throw new SettingsException(

@@ -132,9 +132,9 @@ class CallThreadsTest {
 
     @Test
     void keepsStreamOrderWhileOneMessageBlocks() {
-        List<Long> answered = exchange(channel, 50);
+        List<Long> responded = exchange(channel, 50);
         released.countDown();
-        awaitAll(answered, 50);
+        awaitAll(responded, 50);
     }
 
     @Test
@@ -151,21 +151,21 @@ class CallThreadsTest {
         }
     }
 
-    private static void awaitAll(List<Long> answered, int count) {
+    private static void awaitAll(List<Long> responded, int count) {
         List<Long> expected = LongStream.range(0, count).boxed().toList();
-        await().untilAsserted(() -> assertThat(answered).isEqualTo(expected));
+        await().untilAsserted(() -> assertThat(responded).isEqualTo(expected));
     }
 
     /// @return the ids of the responses, in arrival order
     private static List<Long> exchange(ManagedChannel over, int count) {
-        List<Long> answered = new CopyOnWriteArrayList<>();
+        List<Long> responded = new CopyOnWriteArrayList<>();
         StreamObserver<ExchangeRequests> requests =
                 DataGrpc.newStub(over)
                         .exchange(
                                 new StreamObserver<>() {
                                     @Override
                                     public void onNext(ExchangeReplies replies) {
-                                        answered.add(replies.getReplies(0).getId());
+                                        responded.add(replies.getReplies(0).getId());
                                     }
 
                                     @Override
@@ -180,6 +180,6 @@ class CallThreadsTest {
                             .addRequests(ExchangeRequest.newBuilder().setId(id))
                             .build());
         }
-        return answered;
+        return responded;
     }
 }

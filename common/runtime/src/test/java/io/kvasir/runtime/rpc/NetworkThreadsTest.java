@@ -49,7 +49,7 @@ class NetworkThreadsTest {
                                     .usePlaintext()
                                     .directExecutor());
             try {
-                assertStays(network, then -> ask(channel, then));
+                assertStays(network, then -> request(channel, then));
             } finally {
                 assertThat(channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS)).isTrue();
                 server.shutdownNow().awaitTermination();
@@ -77,7 +77,7 @@ class NetworkThreadsTest {
     }
 
     /// Calls something unknown to the server; the error is a response too.
-    private static void ask(ManagedChannel channel, Runnable then) {
+    private static void request(ManagedChannel channel, Runnable then) {
         ClientCall<HealthCheckRequest, HealthCheckResponse> call =
                 channel.newCall(HealthGrpc.getCheckMethod(), CallOptions.DEFAULT);
         call.start(

@@ -13,12 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SettingsTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void flagsOverrideTheEnvironmentWhichOverridesTheFileWhichOverridesTheDefault()
             throws Exception {
-        Path file = Files.writeString(folder.resolve("node.yaml"), "a: file\nb: file\nc: file\n");
+        Path file =
+                Files.writeString(directory.resolve("node.yaml"), "a: file\nb: file\nc: file\n");
         Settings settings =
                 Settings.load(
                         Optional.of(file),
@@ -37,20 +38,20 @@ class SettingsTest {
     void nestedKeysJoinWithDotsAndListsWithCommas() throws Exception {
         Path file =
                 Files.writeString(
-                        folder.resolve("node.yaml"),
+                        directory.resolve("node.yaml"),
                         "storage:\n  port: 7401\ncontrol-planes:\n- a:1\n- b:2\n");
         Settings settings = Settings.load(Optional.of(file), Map.of(), Map.of());
         assertThat(settings.port("storage.port", 0)).isEqualTo(7401);
         assertThat(settings.list("control-planes", List.of())).containsExactly("a:1", "b:2");
-        settings.refuseUnknown();
+        settings.rejectUnknown();
     }
 
     @Test
     void rejectsUnknownKeyByName() throws Exception {
-        Path file = Files.writeString(folder.resolve("node.yaml"), "storage:\n  prot: 7401\n");
+        Path file = Files.writeString(directory.resolve("node.yaml"), "storage:\n  prot: 7401\n");
         Settings settings = Settings.load(Optional.of(file), Map.of(), Map.of());
         settings.port("storage.port", 0);
-        assertThatThrownBy(settings::refuseUnknown)
+        assertThatThrownBy(settings::rejectUnknown)
                 .isInstanceOf(SettingsException.class)
                 .hasMessageContaining("storage.prot")
                 .hasMessageContaining("storage.port");
@@ -110,7 +111,7 @@ class SettingsTest {
 
     @Test
     void rejectsFileThatIsNotMapping() throws Exception {
-        Path file = Files.writeString(folder.resolve("node.yaml"), "- just\n- a list\n");
+        Path file = Files.writeString(directory.resolve("node.yaml"), "- just\n- a list\n");
         assertThatThrownBy(() -> Settings.load(Optional.of(file), Map.of(), Map.of()))
                 .isInstanceOf(SettingsException.class)
                 .hasMessageContaining("not a mapping");

@@ -73,7 +73,7 @@ public final class TableWatch implements AutoCloseable {
     private boolean listing;
     private boolean over;
     private @Nullable Throwable failure;
-    private @Nullable CompletableFuture<Optional<RawWatchResponse>> asked;
+    private @Nullable CompletableFuture<Optional<RawWatchResponse>> requested;
 
     /// The first response is sent immediately, so that the client has a position to resume from.
     private boolean heartbeatDue = true;
@@ -105,7 +105,7 @@ public final class TableWatch implements AutoCloseable {
     public CompletableFuture<Optional<RawWatchResponse>> next() {
         CompletableFuture<Optional<RawWatchResponse>> next = new CompletableFuture<>();
         events.run(() -> {
-            asked = next;
+            requested = next;
             proceed();
         });
         return next;
@@ -118,25 +118,25 @@ public final class TableWatch implements AutoCloseable {
             watchedShards.clear();
             due.clear();
             filled.clear();
-            asked = null;
+            requested = null;
         });
     }
 
     private void proceed() {
-        CompletableFuture<Optional<RawWatchResponse>> reader = asked;
+        CompletableFuture<Optional<RawWatchResponse>> reader = requested;
         if (reader == null) {
             return;
         }
         if (failure != null) {
-            asked = null;
+            requested = null;
             reader.completeExceptionally(failure);
         } else if (!filled.isEmpty() || heartbeatDue) {
-            asked = null;
+            requested = null;
             heartbeatDue = false;
             isQuiet = false;
             reader.complete(Optional.of(batch()));
         } else if (over) {
-            asked = null;
+            requested = null;
             reader.complete(Optional.empty());
         } else {
             while (reading < PAGES_MAX && !due.isEmpty()) {

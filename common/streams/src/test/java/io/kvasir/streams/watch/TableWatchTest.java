@@ -110,8 +110,8 @@ class TableWatchTest {
                 if (seen.size() == cluster.stream().changes().size()) {
                     continue;
                 }
-                WatchResponse told = next(watch);
-                for (ItemChange change : told.getChangesList()) {
+                WatchResponse reported = next(watch);
+                for (ItemChange change : reported.getChangesList()) {
                     Item key = ItemCodec.fromWire(change.getKey());
                     assertThat(seen.add(List.of(key, change.getVersion()))).isTrue();
                     assertThat(latest.getOrDefault(key, 0L)).isLessThan(change.getVersion());
@@ -119,7 +119,7 @@ class TableWatchTest {
                 }
                 if (random.nextInt(4) == 0) {
                     watch.close();
-                    watch = begin(request().setPosition(told.getPosition()));
+                    watch = begin(request().setPosition(reported.getPosition()));
                 }
             }
             watch.close();

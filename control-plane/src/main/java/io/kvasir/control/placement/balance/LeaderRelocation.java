@@ -20,7 +20,7 @@ public final class LeaderRelocation {
     private static final int TRIED_MAX = 8;
 
     private final Overview overview;
-    private final Holdings holdings;
+    private final ProjectedUsage holdings;
     private final Moves moves;
     private final ElasticLimits limits;
     private final Plan.Draft draft;
@@ -28,7 +28,7 @@ public final class LeaderRelocation {
 
     private LeaderRelocation(
             Overview overview,
-            Holdings holdings,
+            ProjectedUsage holdings,
             Moves moves,
             ElasticLimits limits,
             Plan.Draft draft) {
@@ -42,7 +42,7 @@ public final class LeaderRelocation {
 
     public static void plan(
             Overview overview,
-            Holdings holdings,
+            ProjectedUsage holdings,
             Moves moves,
             ElasticLimits limits,
             Plan.Draft draft) {
@@ -68,13 +68,13 @@ public final class LeaderRelocation {
                         .filter(seen ->
                                 seen.entry().preferredLeader().equals(Optional.of(from.node.id())))
                         .sorted(
-                                Comparator.comparingLong(Holdings::weight)
+                                Comparator.comparingLong(ProjectedUsage::weight)
                                         .thenComparing(PartitionView::id))
                         .toList();
         if (smallest.isEmpty()) {
             return;
         }
-        for (NodeUsage to : fewestLeaders(from, Holdings.weight(smallest.getFirst()))) {
+        for (NodeUsage to : fewestLeaders(from, ProjectedUsage.weight(smallest.getFirst()))) {
             draft.examined(smallest.size());
             @Nullable PartitionView given = firstThatFits(smallest, from, to);
             if (given != null) {
@@ -91,7 +91,7 @@ public final class LeaderRelocation {
                 .filter(to -> counts.isCounted(to.node.id()))
                 .filter(to -> counts.of(to.node.id()) <= fewEnough)
                 .filter(to -> to.bytes + weight <= holdings.mostBytes())
-                .filter(to -> to.room > 0 && moves.mayReceive(to.node.id()))
+                .filter(to -> to.capacity > 0 && moves.mayReceive(to.node.id()))
                 .sorted(
                         Comparator.comparingInt((NodeUsage to) -> counts.of(to.node.id()))
                                 .thenComparing(NodeUsage.EMPTIEST_FIRST))
@@ -102,7 +102,7 @@ public final class LeaderRelocation {
     private @Nullable PartitionView firstThatFits(
             List<PartitionView> smallest, NodeUsage from, NodeUsage to) {
         for (PartitionView seen : smallest) {
-            if (to.bytes + Holdings.weight(seen) > holdings.mostBytes()) {
+            if (to.bytes + ProjectedUsage.weight(seen) > holdings.mostBytes()) {
                 return null;
             }
             if (to.heat + limits.replicaHeat(seen) <= holdings.mostHeat()
@@ -131,6 +131,6 @@ public final class LeaderRelocation {
                                 + "; no node that leads fewer has a replica of them"));
         moves.add(seen.entry(), receiver);
         counts.move(giver, receiver);
-        from.give(Holdings.weight(seen), limits.replicaHeat(seen), to);
+        from.give(ProjectedUsage.weight(seen), limits.replicaHeat(seen), to);
     }
 }

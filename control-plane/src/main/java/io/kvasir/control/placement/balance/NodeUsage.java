@@ -26,14 +26,14 @@ final class NodeUsage {
     boolean isHeatRising;
 
     /// How many more replicas fit in memory.
-    int room;
+    int capacity;
 
     /// The replicas that may move away; computed lazily.
     @Nullable List<PartitionView> movable;
 
-    NodeUsage(Node node, int room) {
+    NodeUsage(Node node, int capacity) {
         this.node = node;
-        this.room = room;
+        this.capacity = capacity;
     }
 
     void give(long weight, double load, NodeUsage to) {
@@ -41,6 +41,6 @@ final class NodeUsage {
         heat -= load;
         to.bytes += weight;
         to.heat += load;
-        to.room--;
+        to.capacity--;
     }
 }

@@ -28,7 +28,7 @@ public final class ReplicaBalance {
     private static final int TRIED_OF_ZONE_MAX = 3;
 
     private final Overview overview;
-    private final Holdings holdings;
+    private final ProjectedUsage holdings;
     private final Moves moves;
     private final Plan.Draft draft;
     private final ElasticLimits limits;
@@ -37,7 +37,7 @@ public final class ReplicaBalance {
 
     private ReplicaBalance(
             Overview overview,
-            Holdings holdings,
+            ProjectedUsage holdings,
             Moves moves,
             ElasticLimits limits,
             Plan.Draft draft) {
@@ -50,7 +50,7 @@ public final class ReplicaBalance {
 
     public static void plan(
             Overview overview,
-            Holdings holdings,
+            ProjectedUsage holdings,
             Moves moves,
             ElasticLimits limits,
             Plan.Draft draft) {
@@ -62,7 +62,7 @@ public final class ReplicaBalance {
     private void sort(NodeUsage each) {
         if (each.bytes > holdings.mostBytes()) {
             givers.add(each);
-        } else if (each.bytes < holdings.meanBytes() && each.room > 0) {
+        } else if (each.bytes < holdings.meanBytes() && each.capacity > 0) {
             takers(each.node.zone()).add(each);
         }
     }
@@ -124,11 +124,11 @@ public final class ReplicaBalance {
         List<PartitionView> movable = holdings.movable(from);
         draft.examined(movable.size());
         for (PartitionView seen : movable) {
-            long distance = Math.abs(Holdings.weight(seen) - gap / 2);
+            long distance = Math.abs(ProjectedUsage.weight(seen) - gap / 2);
             boolean fits = to.heat + limits.replicaHeat(seen) <= holdings.mostHeat();
             boolean isNearer = fits == bestFits ? distance < bestDistance : fits;
             if (isNearer
-                    && Holdings.weight(seen) <= gap * GAP_SHARE_MAX
+                    && ProjectedUsage.weight(seen) <= gap * GAP_SHARE_MAX
                     && overview.mayBalanceTo(to.node.id(), seen.entry())
                     && !moves.isMoving(seen.entry())
                     && overview.keepsZones(seen.entry(), from.node.id(), to.node.zone())) {
@@ -154,7 +154,7 @@ public final class ReplicaBalance {
                                 + to.bytes));
         moves.add(seen.entry(), to.node.id());
         takers(to.node.zone()).remove(to);
-        from.give(Holdings.weight(seen), limits.replicaHeat(seen), to);
+        from.give(ProjectedUsage.weight(seen), limits.replicaHeat(seen), to);
         sort(to);
     }
 }

@@ -27,14 +27,14 @@ public final class ReplicaLoadBalance {
     private static final int TRIED_OF_ZONE_MAX = 3;
 
     private final Overview overview;
-    private final Holdings holdings;
+    private final ProjectedUsage holdings;
     private final Moves moves;
     private final ElasticLimits limits;
     private final Plan.Draft draft;
 
     private ReplicaLoadBalance(
             Overview overview,
-            Holdings holdings,
+            ProjectedUsage holdings,
             Moves moves,
             ElasticLimits limits,
             Plan.Draft draft) {
@@ -47,7 +47,7 @@ public final class ReplicaLoadBalance {
 
     public static void plan(
             Overview overview,
-            Holdings holdings,
+            ProjectedUsage holdings,
             Moves moves,
             ElasticLimits limits,
             Plan.Draft draft) {
@@ -83,7 +83,7 @@ public final class ReplicaLoadBalance {
         List<NodeUsage> found = new ArrayList<>();
         for (NodeUsage each : holdings.all().stream().sorted(NodeUsage.IDLEST_FIRST).toList()) {
             if (!each.isHeatRising
-                    && each.room > 0
+                    && each.capacity > 0
                     && moves.mayReceive(each.node.id())
                     && tried.merge(each.node.zone(), 1, Integer::sum) <= TRIED_OF_ZONE_MAX) {
                 found.add(each);
@@ -131,10 +131,10 @@ public final class ReplicaLoadBalance {
         double heat = limits.replicaHeat(given);
         double alone = gain(heat, from, to);
         @Nullable Exchange<NodeUsage> best = known;
-        if (Exchange.isBetter(alone, best) && keepsEven(from, to, Holdings.weight(given))) {
+        if (Exchange.isBetter(alone, best) && keepsEven(from, to, ProjectedUsage.weight(given))) {
             best = new Exchange<>(to, given, null, alone);
         }
-        if (from.room == 0 || !moves.mayReceive(from.node.id())) {
+        if (from.capacity == 0 || !moves.mayReceive(from.node.id())) {
             return best;
         }
         List<PartitionView> theirs = holdings.movable(to);
@@ -144,7 +144,10 @@ public final class ReplicaLoadBalance {
             if (Exchange.isBetter(gain, best)
                     && mayLeave(returned, to)
                     && mayMove(returned, to, from)
-                    && keepsEven(from, to, Holdings.weight(given) - Holdings.weight(returned))) {
+                    && keepsEven(
+                            from,
+                            to,
+                            ProjectedUsage.weight(given) - ProjectedUsage.weight(returned))) {
                 best = new Exchange<>(to, given, returned, gain);
             }
         }
@@ -189,6 +192,6 @@ public final class ReplicaLoadBalance {
                 new Action(
                         Moves.balancing(overview, seen.entry(), from.node.id(), to.node), reason));
         moves.add(seen.entry(), to.node.id());
-        from.give(Holdings.weight(seen), limits.replicaHeat(seen), to);
+        from.give(ProjectedUsage.weight(seen), limits.replicaHeat(seen), to);
     }
 }

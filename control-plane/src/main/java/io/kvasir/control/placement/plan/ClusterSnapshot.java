@@ -86,12 +86,12 @@ public record ClusterSnapshot(
     public Optional<TableSize> size(KeyspaceId keyspace) {
         TableSize sum = TableSize.NONE;
         for (PartitionEntry entry : state.overlapping(GlobalKey.keyspaceRange(keyspace))) {
-            Optional<Map<Integer, TableSize>> told =
+            Optional<Map<Integer, TableSize>> reported =
                     leaderReport(entry.id()).flatMap(ReplicaReport::sizes);
-            if (told.isEmpty()) {
+            if (reported.isEmpty()) {
                 return Optional.empty();
             }
-            sum = sum.plus(told.get().getOrDefault(keyspace.value(), TableSize.NONE));
+            sum = sum.plus(reported.get().getOrDefault(keyspace.value(), TableSize.NONE));
         }
         return Optional.of(nonNegative(sum));
     }
@@ -110,11 +110,15 @@ public record ClusterSnapshot(
         }
         TableSize sum = TableSize.NONE;
         for (PartitionEntry entry : state.overlapping(GlobalKey.keyspaceRange(table.keyspace()))) {
-            Optional<RulesReport> told = rules(entry.id(), table.keyspace());
-            if (told.isEmpty()) {
+            Optional<RulesReport> reported = rules(entry.id(), table.keyspace());
+            if (reported.isEmpty()) {
                 return Optional.empty();
             }
-            sum = sum.plus(told.get().localSizes().getOrDefault(index.number(), TableSize.NONE));
+            sum =
+                    sum.plus(
+                            reported.get()
+                                    .localSizes()
+                                    .getOrDefault(index.number(), TableSize.NONE));
         }
         return Optional.of(nonNegative(sum));
     }
@@ -134,11 +138,11 @@ public record ClusterSnapshot(
     public OptionalLong indexLagMs(KeyspaceId table, KeyspaceId index) {
         long most = 0;
         for (PartitionEntry entry : state.overlapping(GlobalKey.keyspaceRange(table))) {
-            Optional<RulesReport> told = rules(entry.id(), table);
-            if (told.isEmpty()) {
+            Optional<RulesReport> reported = rules(entry.id(), table);
+            if (reported.isEmpty()) {
                 return OptionalLong.empty();
             }
-            most = Math.max(most, told.get().indexLagsMs().getOrDefault(index.value(), 0L));
+            most = Math.max(most, reported.get().indexLagsMs().getOrDefault(index.value(), 0L));
         }
         return OptionalLong.of(most);
     }
@@ -149,7 +153,7 @@ public record ClusterSnapshot(
     public long backfilledBytes(KeyspaceId table, KeyspaceId index) {
         return state.overlapping(GlobalKey.keyspaceRange(table)).stream()
                 .flatMap(entry -> rules(entry.id(), table).stream())
-                .mapToLong(told -> told.backfilledBytes().getOrDefault(index.value(), 0L))
+                .mapToLong(reported -> reported.backfilledBytes().getOrDefault(index.value(), 0L))
                 .sum();
     }
 
@@ -160,7 +164,7 @@ public record ClusterSnapshot(
     }
 
     /// Whether the replica's node is alive on the same disk but has stopped the replica as corrupt.
-    public boolean isDamaged(PartitionId partition, ReplicaId replica) {
+    public boolean isCorrupt(PartitionId partition, ReplicaId replica) {
         return !isLost(replica)
                 && health(replica.node()) == NodeHealth.ALIVE
                 && observed.replica(replica.node(), partition)

@@ -63,7 +63,7 @@ public record ElasticLimits(
     }
 
     /// The size limit for the right partition of a merge.
-    public long absorbedBytesMax() {
+    public long mergeBytesMax() {
         return Math.min(merge.bytesMax(), mergedBytesMax(splitBytes));
     }
 

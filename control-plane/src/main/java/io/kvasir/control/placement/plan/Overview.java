@@ -151,11 +151,11 @@ public final class Overview {
         long most = 0;
         for (ReplicaId replica : entry.replicas()) {
             @Nullable NodeView on = standings.get(replica.node());
-            @Nullable ReplicaReport told =
+            @Nullable ReplicaReport reported =
                     on == null || on.report() == null
                             ? null
                             : on.report().byPartition().get(entry.id());
-            most = told == null ? most : Math.max(most, told.diskBytes());
+            most = reported == null ? most : Math.max(most, reported.diskBytes());
         }
         return most;
     }
@@ -220,15 +220,15 @@ public final class Overview {
     }
 
     /// How many replicas fit in a node's memory beyond those assigned to it; unlimited if unknown.
-    public int room(NodeId node) {
+    public int replicaCapacity(NodeId node) {
         @Nullable NodeView standing = standings.get(node);
         @Nullable NodeReport report = standing == null ? null : standing.report();
-        if (report == null || report.capacity().room().isEmpty()) {
+        if (report == null || report.capacity().capacity().isEmpty()) {
             return Integer.MAX_VALUE;
         }
         int wanted = snapshot.state().replicasOn(node);
         int toBeMade = Math.max(0, wanted - report.replicas().size());
-        return Math.max(0, report.capacity().room().getAsInt() - toBeMade);
+        return Math.max(0, report.capacity().capacity().getAsInt() - toBeMade);
     }
 
     /// The CPU utilization of the idlest placeable node; 0 if one did not report it, or there is
@@ -271,7 +271,7 @@ public final class Overview {
         @Nullable NodeReport report = standing == null ? null : standing.report();
         return report != null
                 && !report.level().has(Level.TOMBSTONES)
-                && !entry.formation().startsFounders();
+                && !entry.formation().startsInitialMembers();
     }
 
     /// Whether the partition fits on the node's disk along with the data still to arrive; true if
@@ -342,9 +342,9 @@ public final class Overview {
         return standing != null && !standing.node().storageId().equals(replica.storage());
     }
 
-    /// See `ClusterSnapshot.isDamaged`.
-    public boolean isDamaged(PartitionId partition, ReplicaId replica) {
-        return stopped.contains(partition) && snapshot.isDamaged(partition, replica);
+    /// See `ClusterSnapshot.isCorrupt`.
+    public boolean isCorrupt(PartitionId partition, ReplicaId replica) {
+        return stopped.contains(partition) && snapshot.isCorrupt(partition, replica);
     }
 
     /// Whether the replicas span at least as many zones after the move as before.

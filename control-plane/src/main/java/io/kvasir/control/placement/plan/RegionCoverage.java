@@ -80,7 +80,7 @@ public final class RegionCoverage {
                                 .filter(node -> node.zone().equals(region))
                                 .isPresent())
                 .filter(replica ->
-                        !snapshot.isLost(replica) && !snapshot.isDamaged(entry.id(), replica))
+                        !snapshot.isLost(replica) && !snapshot.isCorrupt(entry.id(), replica))
                 .toList();
     }
 

@@ -27,21 +27,21 @@ public final class Targets {
     /// The nodes that accept no more replicas for now.
     private final TreeMap<String, List<Node>> busyByZone = new TreeMap<>();
 
-    /// @param room how many more replicas fit; at least one
-    private record Place(Node node, int replicas, int room) {}
+    /// @param capacity how many more replicas fit; at least one
+    private record Place(Node node, int replicas, int capacity) {}
 
     public Targets(Overview overview, Plan.Draft draft) {
         this.draft = draft;
         this.stretched = overview.snapshot().zones().isStretched();
         for (Node node : overview.placeableNodes()) {
             int replicas = overview.snapshot().state().replicasOn(node.id());
-            add(node, replicas, overview.room(node.id()));
+            add(node, replicas, overview.replicaCapacity(node.id()));
         }
     }
 
-    private void add(Node node, int replicas, int room) {
-        if (room > 0) {
-            zone(node.zone()).add(new Place(node, replicas, room));
+    private void add(Node node, int replicas, int capacity) {
+        if (capacity > 0) {
+            zone(node.zone()).add(new Place(node, replicas, capacity));
         }
     }
 
@@ -102,7 +102,7 @@ public final class Targets {
             return Optional.empty();
         }
         zone(place.node().zone()).remove(place);
-        add(place.node(), place.replicas() + 1, place.room() - 1);
+        add(place.node(), place.replicas() + 1, place.capacity() - 1);
         return Optional.of(place.node());
     }
 

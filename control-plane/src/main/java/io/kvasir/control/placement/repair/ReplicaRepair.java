@@ -53,7 +53,7 @@ public final class ReplicaRepair {
 
     private void consider(PartitionView seen) {
         PartitionEntry entry = seen.entry();
-        Optional<ReplicaId> lost = firstLost(entry).or(() -> firstDamaged(entry));
+        Optional<ReplicaId> lost = firstLost(entry).or(() -> firstCorrupt(entry));
         boolean complete = entry.replicas().size() >= limits.replicationFactor();
         if (lost.isEmpty() && complete) {
             noteSilentNodes(entry);
@@ -79,7 +79,7 @@ public final class ReplicaRepair {
                 && (complete
                         || !group.members().contains(lost.get())
                         || !targets.isAny(mayHold(entry)))) {
-            removeDamaged(entry, lost.get(), group);
+            removeCorrupt(entry, lost.get(), group);
         } else {
             add(entry, group);
         }
@@ -105,9 +105,9 @@ public final class ReplicaRepair {
         return Optional.empty();
     }
 
-    private Optional<ReplicaId> firstDamaged(PartitionEntry entry) {
+    private Optional<ReplicaId> firstCorrupt(PartitionEntry entry) {
         for (ReplicaId replica : entry.replicas()) {
-            if (overview.isDamaged(entry.id(), replica)) {
+            if (overview.isCorrupt(entry.id(), replica)) {
                 return Optional.of(replica);
             }
         }
@@ -115,16 +115,16 @@ public final class ReplicaRepair {
     }
 
     /// Waits for the others to catch up, since a corrupt replica may hold entries that they lack.
-    private void removeDamaged(PartitionEntry entry, ReplicaId damaged, GroupReport group) {
+    private void removeCorrupt(PartitionEntry entry, ReplicaId corrupt, GroupReport group) {
         boolean othersHaveAll =
                 entry.replicas().stream()
-                        .filter(replica -> !replica.equals(damaged))
+                        .filter(replica -> !replica.equals(corrupt))
                         .allMatch(replica -> group.caughtUp().contains(replica));
         if (othersHaveAll) {
-            remove(entry, damaged, group, damaged + " is damaged");
+            remove(entry, corrupt, group, corrupt + " is damaged");
         } else {
             draft.reject(
-                    entry.id(), damaged, "it is damaged, and the others have not caught up yet");
+                    entry.id(), corrupt, "it is damaged, and the others have not caught up yet");
         }
     }
 
@@ -151,7 +151,7 @@ public final class ReplicaRepair {
                 .filter(member -> !entry.isOn(member.node()) && group.isFollowedBy(member))
                 .filter(member -> overview.health(member.node()) == NodeHealth.ALIVE)
                 .filter(member -> !overview.isLost(member))
-                .filter(member -> !overview.isDamaged(entry.id(), member))
+                .filter(member -> !overview.isCorrupt(entry.id(), member))
                 .findFirst();
     }
 

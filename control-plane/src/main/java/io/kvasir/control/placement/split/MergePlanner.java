@@ -98,7 +98,7 @@ public final class MergePlanner {
         for (PartitionView seen : overview.partitions()) {
             if (hasLasted(seen.entry())) {
                 spare++;
-                if (seen.storedBytes() <= limits.absorbedBytesMax() && mayMerge(seen)) {
+                if (seen.storedBytes() <= limits.mergeBytesMax() && mayMerge(seen)) {
                     small.put(seen.entry().range().start(), seen);
                 }
             }
@@ -187,7 +187,7 @@ public final class MergePlanner {
                         new Command.MergePartitions(
                                 left.id(),
                                 right.id(),
-                                limits.absorbedBytesMax(),
+                                limits.mergeBytesMax(),
                                 reason,
                                 snapshot.now()),
                         reason));

@@ -33,7 +33,7 @@ public final class SplitCapacity {
     public Optional<String> obstacle(PartitionEntry parent) {
         return parent.replicas().stream()
                 .map(ReplicaId::node)
-                .filter(node -> overview.room(node) <= coming.getOrDefault(node, 0))
+                .filter(node -> overview.replicaCapacity(node) <= coming.getOrDefault(node, 0))
                 .findFirst()
                 .map(node ->
                         "node " + node + " has no memory for one more replica: raise its heap");

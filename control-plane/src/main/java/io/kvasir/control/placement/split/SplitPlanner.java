@@ -33,7 +33,7 @@ public final class SplitPlanner {
     private final Set<NodeId> splitting = new TreeSet<>();
     private final double idlestCpuLoad;
     private final long bytesMax;
-    private final SplitCapacity room;
+    private final SplitCapacity capacity;
     private final WarmSplits warm;
 
     private SplitPlanner(Overview overview, ElasticLimits limits, long bytesMax, Plan.Draft draft) {
@@ -42,7 +42,7 @@ public final class SplitPlanner {
         this.draft = draft;
         this.idlestCpuLoad = overview.idlestCpuLoad();
         this.bytesMax = bytesMax;
-        this.room = new SplitCapacity(overview);
+        this.capacity = new SplitCapacity(overview);
         this.warm = new WarmSplits(overview.snapshot().state(), limits);
     }
 
@@ -91,7 +91,7 @@ public final class SplitPlanner {
             return;
         }
         splitting.add(group.leader());
-        room.take(entry);
+        capacity.take(entry);
         draft.add(
                 new Action(
                         new Command.SplitPartition(
@@ -166,7 +166,7 @@ public final class SplitPlanner {
             return "node " + group.leader() + " is splitting another partition";
         }
         return seen.isSettled()
-                ? room.obstacle(seen.entry()).orElse(null)
+                ? capacity.obstacle(seen.entry()).orElse(null)
                 : "its replicas are being changed, or have not caught up";
     }
 }

@@ -118,10 +118,10 @@ class TableSizeTest {
 
     @Test
     void isUnknownUntilEveryPartitionReports() {
-        ReplicaReport told = leader(2, RIGHT, Optional.of(Map.of()));
-        assertThat(snapshot(told).size(TABLE)).isEmpty();
-        assertThat(snapshot(leader(1, LEFT, Optional.empty()), told).size(TABLE)).isEmpty();
-        assertThat(snapshot(told).size(OTHER)).contains(TableSize.NONE);
+        ReplicaReport reported = leader(2, RIGHT, Optional.of(Map.of()));
+        assertThat(snapshot(reported).size(TABLE)).isEmpty();
+        assertThat(snapshot(leader(1, LEFT, Optional.empty()), reported).size(TABLE)).isEmpty();
+        assertThat(snapshot(reported).size(OTHER)).contains(TableSize.NONE);
     }
 
     @Test

@@ -2,4 +2,4 @@ package io.kvasir.node.partition.command;
 
 /// The outcome of a `Command`.
 public sealed interface CommandOutcome
-        permits WriteOutcome, TransactionAnswer, FeedStep.Answer, LoadCommand.Loaded {}
+        permits WriteOutcome, TransactionResult, FeedStep.Applied, LoadCommand.Loaded {}

@@ -79,5 +79,5 @@ public record FeedStep(
 
     /// @param taken whether the step took effect; if not, a later step already has, and this one
     ///   never will
-    public record Answer(boolean taken) implements CommandOutcome {}
+    public record Applied(boolean taken) implements CommandOutcome {}
 }

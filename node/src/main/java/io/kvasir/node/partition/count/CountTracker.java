@@ -84,14 +84,14 @@ public final class CountTracker {
 
     /// Counts an evaluation's mutations. Call it before they become visible.
     ///
-    /// @param held the partition's range; data still being merged in is already counted
-    public void count(KeyRange held, List<Mutation> mutations, ItemLookup items) {
+    /// @param owned the partition's range; data still being merged in is already counted
+    public void count(KeyRange owned, List<Mutation> mutations, ItemLookup items) {
         for (Mutation mutation : mutations) {
             switch (mutation) {
                 case Mutation.Put(Bytes key, Bytes value) when Space.ITEM.holds(key) ->
-                        count(held, key, StoredItem.sizeBytes(value), items);
+                        count(owned, key, StoredItem.sizeBytes(value), items);
                 case Mutation.Delete(Bytes key, _) when Space.ITEM.holds(key) ->
-                        count(held, key, ABSENT, items);
+                        count(owned, key, ABSENT, items);
                 case Mutation.Put _, Mutation.Delete _ -> {}
                 // A range deletion also deletes the range's counts.
                 case Mutation.DeleteRange _ -> sizes.forget();
@@ -124,9 +124,9 @@ public final class CountTracker {
         }
     }
 
-    private void count(KeyRange held, Bytes key, int after, ItemLookup items) {
+    private void count(KeyRange owned, Bytes key, int after, ItemLookup items) {
         Bytes globalKey = Space.inner(key);
-        if (!held.contains(globalKey)) {
+        if (!owned.contains(globalKey)) {
             return;
         }
         Integer seenSize = seen.put(key, after);
@@ -167,7 +167,7 @@ public final class CountTracker {
     }
 
     /// Returns an upper bound on the size of the entry's count records, including these mutations.
-    public int bytesMax(KeyRange held, List<Mutation> mutations) {
+    public int bytesMax(KeyRange owned, List<Mutation> mutations) {
         int tables = changes.size();
         int last = 0;
         for (Mutation mutation : mutations) {
@@ -178,7 +178,7 @@ public final class CountTracker {
                 last = keyspace;
             }
         }
-        return tables == 0 ? 0 : tables * RECORD_BYTES_MAX + held.start().length();
+        return tables == 0 ? 0 : tables * RECORD_BYTES_MAX + owned.start().length();
     }
 
     private static @Nullable Bytes deleted(Mutation mutation) {
@@ -193,13 +193,13 @@ public final class CountTracker {
     /// Returns the count records for the current entry and starts the next one.
     ///
     /// @param view the store as it will be once all earlier mutations are applied
-    public List<Mutation> records(KeyRange held, Function<Bytes, @Nullable Bytes> view) {
+    public List<Mutation> records(KeyRange owned, Function<Bytes, @Nullable Bytes> view) {
         if (changes.isEmpty()) {
             return List.of();
         }
         List<Mutation> records = new ArrayList<>(changes.size());
         changes.forEach((keyspace, change) -> {
-            Bytes key = Counts.first(held, new KeyspaceId(keyspace));
+            Bytes key = Counts.first(owned, new KeyspaceId(keyspace));
             TableCount before = known.get(keyspace);
             TableCount after =
                     (before == null ? TableCount.decode(key, view.apply(key)) : before)

@@ -42,9 +42,9 @@ public final class Counts {
     }
 
     /// Returns the key of the record that writes to the table update.
-    public static Bytes first(KeyRange held, KeyspaceId keyspace) {
+    public static Bytes first(KeyRange owned, KeyspaceId keyspace) {
         Bytes table = GlobalKey.keyspaceRange(keyspace).start();
-        return Space.COUNT.key(table.compareTo(held.start()) >= 0 ? table : held.start());
+        return Space.COUNT.key(table.compareTo(owned.start()) >= 0 ? table : owned.start());
     }
 
     /// Sums a partition's count records by keyspace.

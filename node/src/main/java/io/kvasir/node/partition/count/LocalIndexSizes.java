@@ -71,11 +71,11 @@ public record LocalIndexSizes(SequencedMap<Integer, TableSize> byNumber) {
 
     /// Reports the deltas of an evaluation by table.
     ///
-    /// @param held the partition's range
+    /// @param owned the partition's range
     /// @param view the store as it will be once all earlier mutations are applied
     static void changed(
             KnownTables tables,
-            KeyRange held,
+            KeyRange owned,
             List<Mutation> mutations,
             Function<Bytes, @Nullable Bytes> view,
             BiConsumer<Integer, LocalIndexSizes> into) {
@@ -92,7 +92,7 @@ public record LocalIndexSizes(SequencedMap<Integer, TableSize> byNumber) {
                     };
             if (mutation instanceof Mutation.DeleteRange
                     || !Space.ITEM.holds(key)
-                    || !held.contains(Space.inner(key))
+                    || !owned.contains(Space.inner(key))
                     || tables.localIndexes(GlobalKey.keyspaceOf(Space.inner(key))).isEmpty()) {
                 continue;
             }

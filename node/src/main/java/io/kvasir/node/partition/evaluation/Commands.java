@@ -9,7 +9,7 @@ import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.evaluation.TransactionEvaluator.StepEvaluation;
 import io.kvasir.node.partition.index.LocalIndexPointers;
-import io.kvasir.node.partition.ttl.Expiry;
+import io.kvasir.node.partition.ttl.TtlEntries;
 import io.kvasir.node.store.Mutation;
 import java.util.List;
 
@@ -32,7 +32,7 @@ public final class Commands {
             }
             case TransactionStep step -> {
                 StepEvaluation evaluation = TransactionEvaluator.evaluate(step, context);
-                yield new Result(evaluation.answer(), evaluation.mutations());
+                yield new Result(evaluation.result(), evaluation.mutations());
             }
             case FeedStep step -> FeedEvaluator.evaluate(step, context.version(), context.view());
             case LoadCommand load -> LoadEvaluator.evaluate(load, context);
@@ -42,15 +42,16 @@ public final class Commands {
     /// Evaluates an admitted command, and adds the index entries, change records and tombstones
     /// that its tables' rules require.
     ///
-    /// @param expirySeconds the time for TTL, since 1970; 0 if unknown
+    /// @param ttlSeconds the time for TTL, since 1970; 0 if unknown
     public static Result evaluateWithRules(
-            Command command, EvaluationContext context, long expirySeconds) {
+            Command command, EvaluationContext context, long ttlSeconds) {
         KnownTables tables = context.tables();
         if (tables.rules().isEmpty()) {
             return evaluate(command, context);
         }
         var view = context.view();
-        var seen = command.withExpired() ? view : Expiry.hidingExpired(tables, expirySeconds, view);
+        var seen =
+                command.withExpired() ? view : TtlEntries.hidingExpired(tables, ttlSeconds, view);
         long version = context.version();
         Result written =
                 evaluate(
@@ -59,7 +60,7 @@ public final class Commands {
                                 version, context.nowMs(), seen, context.locks(), tables));
         List<Mutation> mutations =
                 LocalIndexPointers.withPointers(tables, written.mutations(), view);
-        mutations = Expiry.withIndexEntries(tables, expirySeconds, mutations);
+        mutations = TtlEntries.withIndexEntries(tables, ttlSeconds, mutations);
         return new Result(
                 written.outcome(),
                 command instanceof LoadCommand load && load.isReplicated()

@@ -40,7 +40,7 @@ public record EvaluationContext(
     /// Whether the item's table hides expired items that are still stored.
     boolean hidesExpired(Bytes globalKey) {
         return !tables.rules().isEmpty()
-                && tables.expiry(GlobalKey.keyspaceOf(globalKey))
+                && tables.ttlRule(GlobalKey.keyspaceOf(globalKey))
                         .filter(rule -> !rule.returnsExpired())
                         .isPresent();
     }

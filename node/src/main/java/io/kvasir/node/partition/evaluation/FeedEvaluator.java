@@ -41,13 +41,13 @@ public final class FeedEvaluator {
         if (last == null) {
             TableRules rules = TableRules.of(step.index(), view);
             if (!rules.sessions().admits(step.session())) {
-                return new Commands.Result(new FeedStep.Answer(false), List.of());
+                return new Commands.Result(new FeedStep.Applied(false), List.of());
             }
             FeedSessions sessions = rules.sessions().with(step.session());
             mutations.add(rules.with(sessions).mutation(step.index()));
             mutations.addAll(ended(step.index(), rules.sessions(), sessions));
         } else if (step.number() <= number(numberKey, last) && !Safeguard.FEED_FENCE.isOff()) {
-            return new Commands.Result(new FeedStep.Answer(false), List.of());
+            return new Commands.Result(new FeedStep.Applied(false), List.of());
         }
         byte[] number =
                 new ByteWriter(BYTES_EXPECTED).skip(Checksum.BYTES).varint(step.number()).toArray();
@@ -60,7 +60,7 @@ public final class FeedEvaluator {
         step.deletes()
                 .forEach(entry ->
                         mutations.add(new Mutation.Delete(Space.ITEM.key(entry), version)));
-        return new Commands.Result(new FeedStep.Answer(true), mutations);
+        return new Commands.Result(new FeedStep.Applied(true), mutations);
     }
 
     private static long number(Bytes key, Bytes stored) {

@@ -24,11 +24,11 @@ final class LoadEvaluator {
     private LoadEvaluator() {}
 
     static Commands.Result evaluate(LoadCommand load, EvaluationContext context) {
-        LockRecord held =
+        LockRecord lock =
                 context.locks() ? TransactionEvaluator.lock(load.key(), context.view()) : null;
-        if (held != null) {
+        if (lock != null) {
             return new Commands.Result(
-                    new WriteOutcome.Conflicted(held.transaction(), held.ageMs(context.nowMs())),
+                    new WriteOutcome.Conflicted(lock.transaction(), lock.ageMs(context.nowMs())),
                     List.of());
         }
         LoadOutcome outcome =

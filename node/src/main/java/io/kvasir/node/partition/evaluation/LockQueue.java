@@ -2,8 +2,8 @@ package io.kvasir.node.partition.evaluation;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.node.partition.command.Command;
-import io.kvasir.node.partition.command.TransactionAnswer;
-import io.kvasir.node.partition.command.TransactionAnswer.ActionResult;
+import io.kvasir.node.partition.command.TransactionResult;
+import io.kvasir.node.partition.command.TransactionResult.ActionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.transaction.LockRecord;
@@ -51,8 +51,8 @@ public final class LockQueue<T> {
                 switch (evaluation.outcome()) {
                     case WriteOutcome.Conflicted lock ->
                             List.of(new ActionResult.Conflict(lock.holder(), lock.ageMs()));
-                    case TransactionAnswer.Refused refused -> refused.actions();
-                    case TransactionAnswer.Accepted accepted
+                    case TransactionResult.Rejected rejected -> rejected.actions();
+                    case TransactionResult.Accepted accepted
                             when !reservations.isEmpty() && !evaluation.mutations().isEmpty() ->
                             accepted.actions();
                     default -> List.of();
@@ -84,7 +84,7 @@ public final class LockQueue<T> {
     private static boolean isWorthWaiting(ActionResult result) {
         return result instanceof ActionResult.Conflict lock
                 ? lock.ageMs() < WAIT_MAX.toMillis()
-                : result instanceof ActionResult.Fine;
+                : result instanceof ActionResult.Succeeded;
     }
 
     /// Removes the waiters for the locks that these mutations release.

@@ -1,7 +1,7 @@
 package io.kvasir.node.partition.evaluation;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.node.partition.command.TransactionAnswer;
+import io.kvasir.node.partition.command.TransactionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.evaluation.TransactionEvaluator.StepEvaluation;
 import io.kvasir.node.partition.transaction.LockedKey;
@@ -70,8 +70,8 @@ final class RecordEvaluator {
         return new Mutation.Put(key, record.encode(key));
     }
 
-    private static TransactionAnswer recorded(TransactionRecord record, long nowMs) {
-        return new TransactionAnswer.Recorded(record, record.ageMs(nowMs));
+    private static TransactionResult recorded(TransactionRecord record, long nowMs) {
+        return new TransactionResult.Recorded(record, record.ageMs(nowMs));
     }
 
     /// Returns the result that prevents an attempt from executing, because it already ran or
@@ -95,7 +95,7 @@ final class RecordEvaluator {
         boolean spent = id.number() <= known.refusedTo() || known.state() == State.COMMITTED;
         return spent
                 ? StepEvaluation.unchanged(recorded(known, nowMs))
-                : put(known.refusing(id.number()), nowMs);
+                : put(known.rejecting(id.number()), nowMs);
     }
 
     /// Reports another transaction in this partition that used the same client request token, or
@@ -129,7 +129,7 @@ final class RecordEvaluator {
 
     /// Returns the mutations that record a rejected attempt, so that a late duplicate is rejected
     /// too.
-    static List<Mutation> refused(TransactionStep.Execute execute, long nowMs) {
+    static List<Mutation> rejected(TransactionStep.Execute execute, long nowMs) {
         return List.of(
                 mutation(
                         TransactionRecord.aborted(
@@ -185,11 +185,11 @@ final class RecordEvaluator {
     private static StepEvaluation decideOtherAttempt(
             TransactionStep.Decide decide, TransactionRecord known, long nowMs) {
         TransactionId id = decide.transaction();
-        TransactionAnswer answer =
+        TransactionResult result =
                 recorded(TransactionRecord.aborted(id, 0, nowMs, decide.locks()), nowMs);
         return id.number() <= known.refusedTo() || known.state() == State.COMMITTED
-                ? StepEvaluation.unchanged(answer)
-                : new StepEvaluation(answer, List.of(mutation(known.refusing(id.number()))));
+                ? StepEvaluation.unchanged(result)
+                : new StepEvaluation(result, List.of(mutation(known.rejecting(id.number()))));
     }
 
     static StepEvaluation finish(
@@ -199,16 +199,16 @@ final class RecordEvaluator {
                 || !known.isOf(finish.transaction())
                 || known.state() == State.PENDING
                 || known.finished()) {
-            return StepEvaluation.unchanged(new TransactionAnswer.Done());
+            return StepEvaluation.unchanged(new TransactionResult.Done());
         }
         return new StepEvaluation(
-                new TransactionAnswer.Done(), List.of(mutation(known.finishedAt(nowMs))));
+                new TransactionResult.Done(), List.of(mutation(known.finishedAt(nowMs))));
     }
 
     static StepEvaluation inspect(
             TransactionStep.Inspect inspect, long nowMs, Function<Bytes, @Nullable Bytes> view) {
         TransactionRecord known = record(inspect.transaction(), view);
         return StepEvaluation.unchanged(
-                known == null ? new TransactionAnswer.Unrecorded() : recorded(known, nowMs));
+                known == null ? new TransactionResult.Unrecorded() : recorded(known, nowMs));
     }
 }

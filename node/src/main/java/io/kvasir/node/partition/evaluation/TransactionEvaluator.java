@@ -2,8 +2,8 @@ package io.kvasir.node.partition.evaluation;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.node.partition.command.TransactionAnswer;
-import io.kvasir.node.partition.command.TransactionAnswer.ActionResult;
+import io.kvasir.node.partition.command.TransactionResult;
+import io.kvasir.node.partition.command.TransactionResult.ActionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.TransactionStep.Action;
 import io.kvasir.node.partition.command.WriteCommand;
@@ -28,19 +28,19 @@ public final class TransactionEvaluator {
     private TransactionEvaluator() {}
 
     /// A step's outcome and the mutations that it produces.
-    public record StepEvaluation(TransactionAnswer answer, List<Mutation> mutations) {
+    public record StepEvaluation(TransactionResult result, List<Mutation> mutations) {
         public StepEvaluation {
             mutations = List.copyOf(mutations);
         }
 
-        static StepEvaluation unchanged(TransactionAnswer answer) {
-            return new StepEvaluation(answer, List.of());
+        static StepEvaluation unchanged(TransactionResult result) {
+            return new StepEvaluation(result, List.of());
         }
 
         StepEvaluation and(List<Mutation> more) {
             List<Mutation> all = new ArrayList<>(mutations);
             all.addAll(more);
-            return new StepEvaluation(answer, all);
+            return new StepEvaluation(result, all);
         }
     }
 
@@ -76,9 +76,9 @@ public final class TransactionEvaluator {
         }
         StepEvaluation actions = allOrNone(execute.actions(), context);
         return actions.and(
-                actions.answer() instanceof TransactionAnswer.Accepted
+                actions.result() instanceof TransactionResult.Accepted
                         ? RecordEvaluator.executed(execute, nowMs)
-                        : RecordEvaluator.refused(execute, nowMs));
+                        : RecordEvaluator.rejected(execute, nowMs));
     }
 
     /// A rejection aborts the attempt, so that a late duplicate cannot commit it.
@@ -87,13 +87,13 @@ public final class TransactionEvaluator {
             return decide(commit.decision(false), context);
         }
         StepEvaluation actions = allOrNone(commit.actions(), context);
-        if (!(actions.answer() instanceof TransactionAnswer.Accepted(List<ActionResult> results))) {
+        if (!(actions.result() instanceof TransactionResult.Accepted(List<ActionResult> results))) {
             return actions.and(decide(commit.decision(false), context).mutations());
         }
         StepEvaluation decided = decide(commit.decision(true), context);
-        var record = ((TransactionAnswer.Recorded) decided.answer()).record();
+        var record = ((TransactionResult.Recorded) decided.result()).record();
         return new StepEvaluation(
-                        new TransactionAnswer.Committed(results, record), actions.mutations())
+                        new TransactionResult.Committed(results, record), actions.mutations())
                 .and(decided.mutations());
     }
 
@@ -108,13 +108,13 @@ public final class TransactionEvaluator {
         for (Action action : actions) {
             ActionEvaluation each =
                     evaluate(action, lock(action.command().key(), context.view()), context);
-            accepted &= each.result() instanceof ActionResult.Fine;
+            accepted &= each.result() instanceof ActionResult.Succeeded;
             results.add(each.result());
             mutations.addAll(each.mutations());
         }
         return accepted
-                ? new StepEvaluation(new TransactionAnswer.Accepted(results), mutations)
-                : StepEvaluation.unchanged(new TransactionAnswer.Refused(results));
+                ? new StepEvaluation(new TransactionResult.Accepted(results), mutations)
+                : StepEvaluation.unchanged(new TransactionResult.Rejected(results));
     }
 
     private static StepEvaluation prepare(
@@ -124,17 +124,18 @@ public final class TransactionEvaluator {
         List<Mutation> locks = new ArrayList<>();
         boolean accepted = true;
         for (Action action : prepare.actions()) {
-            LockRecord held = lock(action.command().key(), context.view());
-            if (held != null && held.transaction().equals(prepare.transaction())) {
+            LockRecord existing = lock(action.command().key(), context.view());
+            if (existing != null && existing.transaction().equals(prepare.transaction())) {
                 results.add(
-                        new ActionResult.Fine(0, size(held.prepared()), held.version(), List.of()));
+                        new ActionResult.Succeeded(
+                                0, size(existing.prepared()), existing.version(), List.of()));
                 continue;
             }
-            ActionEvaluation each = evaluate(action, held, context);
-            accepted &= each.result() instanceof ActionResult.Fine;
-            if (each.result() instanceof ActionResult.Fine fine) {
+            ActionEvaluation each = evaluate(action, existing, context);
+            accepted &= each.result() instanceof ActionResult.Succeeded;
+            if (each.result() instanceof ActionResult.Succeeded fine) {
                 results.add(
-                        new ActionResult.Fine(
+                        new ActionResult.Succeeded(
                                 fine.oldSizeBytes(), fine.newSizeBytes(), version, fine.indexes()));
                 Bytes key = LockRecord.key(action.command().key());
                 LockRecord lock =
@@ -146,8 +147,8 @@ public final class TransactionEvaluator {
             }
         }
         return accepted
-                ? new StepEvaluation(new TransactionAnswer.Accepted(results), locks)
-                : StepEvaluation.unchanged(new TransactionAnswer.Refused(results));
+                ? new StepEvaluation(new TransactionResult.Accepted(results), locks)
+                : StepEvaluation.unchanged(new TransactionResult.Rejected(results));
     }
 
     private static int size(Prepared prepared) {
@@ -156,17 +157,17 @@ public final class TransactionEvaluator {
 
     private record ActionEvaluation(
             ActionResult result, List<Mutation> mutations, Prepared prepared) {
-        static ActionEvaluation refused(ActionResult result) {
+        static ActionEvaluation rejected(ActionResult result) {
             return new ActionEvaluation(result, List.of(), new Prepared.Keep());
         }
     }
 
     private static ActionEvaluation evaluate(
-            Action action, @Nullable LockRecord held, EvaluationContext context) {
+            Action action, @Nullable LockRecord lock, EvaluationContext context) {
         WriteCommand command = action.command();
-        if (held != null) {
-            return ActionEvaluation.refused(
-                    new ActionResult.Conflict(held.transaction(), held.ageMs(context.nowMs())));
+        if (lock != null) {
+            return ActionEvaluation.rejected(
+                    new ActionResult.Conflict(lock.transaction(), lock.ageMs(context.nowMs())));
         }
         Evaluation evaluation =
                 action.checkOnly()
@@ -175,17 +176,17 @@ public final class TransactionEvaluator {
         return switch (evaluation.outcome()) {
             case WriteOutcome.Done done ->
                     new ActionEvaluation(
-                            new ActionResult.Fine(
+                            new ActionResult.Succeeded(
                                     done.oldSizeBytes(), done.newSizeBytes(), 0, done.indexes()),
                             evaluation.mutations(),
                             prepared(action, evaluation));
             case WriteOutcome.Failed failed ->
-                    ActionEvaluation.refused(
+                    ActionEvaluation.rejected(
                             failed.code() == ErrorCode.CONDITION_FAILED
                                     ? new ActionResult.ConditionFailed(failed.attributes())
                                     : new ActionResult.Invalid(failed.message()));
             case WriteOutcome.Conflicted conflicted ->
-                    ActionEvaluation.refused(
+                    ActionEvaluation.rejected(
                             new ActionResult.Conflict(conflicted.holder(), conflicted.ageMs()));
         };
     }
@@ -211,16 +212,16 @@ public final class TransactionEvaluator {
         List<Mutation> mutations = new ArrayList<>();
         for (LockedKey each : resolve.locks()) {
             Bytes globalKey = each.key();
-            LockRecord held = lock(globalKey, view);
-            if (held == null || !held.transaction().equals(resolve.transaction())) {
+            LockRecord lock = lock(globalKey, view);
+            if (lock == null || !lock.transaction().equals(resolve.transaction())) {
                 continue;
             }
-            if (resolve.commit() && held.version() == each.version()) {
-                mutations.addAll(inPlace(globalKey, held.prepared(), given));
+            if (resolve.commit() && lock.version() == each.version()) {
+                mutations.addAll(inPlace(globalKey, lock.prepared(), given));
             }
             mutations.add(new Mutation.Delete(LockRecord.key(globalKey)));
         }
-        return new StepEvaluation(new TransactionAnswer.Done(), mutations);
+        return new StepEvaluation(new TransactionResult.Done(), mutations);
     }
 
     private static List<Mutation> inPlace(Bytes globalKey, Prepared prepared, long version) {

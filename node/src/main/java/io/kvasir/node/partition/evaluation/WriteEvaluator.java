@@ -89,13 +89,13 @@ public final class WriteEvaluator {
     }
 
     private static Evaluation unlessLocked(WriteCommand command, EvaluationContext context) {
-        LockRecord held =
+        LockRecord lock =
                 context.locks() ? TransactionEvaluator.lock(command.key(), context.view()) : null;
-        return held == null
+        return lock == null
                 ? change(command, context)
                 : new Evaluation(
                         new WriteOutcome.Conflicted(
-                                held.transaction(), held.ageMs(context.nowMs())),
+                                lock.transaction(), lock.ageMs(context.nowMs())),
                         List.of());
     }
 

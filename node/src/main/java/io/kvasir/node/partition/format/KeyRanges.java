@@ -32,12 +32,12 @@ public final class KeyRanges {
         if (at.length() < GlobalKey.KEYSPACE_BYTES) {
             return 0;
         }
-        KeyRange held = range.intersection(GlobalKey.keyspaceRange(GlobalKey.keyspaceOf(at)));
-        KeyRange behind = held == null ? null : held.intersection(new KeyRange(at, null));
-        if (held == null || behind == null) {
+        KeyRange owned = range.intersection(GlobalKey.keyspaceRange(GlobalKey.keyspaceOf(at)));
+        KeyRange behind = owned == null ? null : owned.intersection(new KeyRange(at, null));
+        if (owned == null || behind == null) {
             return 0;
         }
-        long all = bytes.applyAsLong(held);
+        long all = bytes.applyAsLong(owned);
         return all <= 0 ? 0.5 : Math.clamp((double) bytes.applyAsLong(behind) / all, 0, 1);
     }
 }

@@ -72,7 +72,7 @@ public final class IndexFeeds {
     /// records.
     public static List<KeyRange> consumed(PartitionState state) {
         List<KeyRange> consumed = new ArrayList<>();
-        if (state.merging().orElse(null) instanceof Merging.Absorbing) {
+        if (state.merging().orElse(null) instanceof Merging.Receiving) {
             return consumed;
         }
         state.tables()

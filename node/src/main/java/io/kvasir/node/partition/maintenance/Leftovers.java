@@ -25,8 +25,8 @@ public final class Leftovers {
             removed.addAll(RangeData.places(split.range()));
         }
         held.add(state.range());
-        if (state.merging().orElse(null) instanceof Merging.Absorbing absorbing) {
-            held.add(absorbing.range());
+        if (state.merging().orElse(null) instanceof Merging.Receiving receiving) {
+            held.add(receiving.range());
         }
     }
 

@@ -4,11 +4,11 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
-import io.kvasir.node.partition.ExpiryRule;
 import io.kvasir.node.partition.FeedSessions;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
+import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.evaluation.FeedEvaluator;
 import io.kvasir.node.partition.evaluation.TokenRecord;
 import io.kvasir.node.partition.format.RangeData;
@@ -18,7 +18,7 @@ import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.partition.transaction.TransactionName;
 import io.kvasir.node.partition.transaction.TransactionRecord;
-import io.kvasir.node.partition.ttl.ExpiryKey;
+import io.kvasir.node.partition.ttl.TtlKey;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
@@ -39,12 +39,12 @@ public final class Maintenance {
     /// are rejected.
     public static List<Mutation> dropKeyspace(PartitionState state, KeyspaceId keyspace) {
         List<Mutation> mutations = new ArrayList<>();
-        KeyRange held = state.range().intersection(GlobalKey.keyspaceRange(keyspace));
-        if (held != null) {
-            mutations.addAll(RangeData.removalOfTable(held));
+        KeyRange owned = state.range().intersection(GlobalKey.keyspaceRange(keyspace));
+        if (owned != null) {
+            mutations.addAll(RangeData.removalOfTable(owned));
         }
         if (state.tables().rules(keyspace).isPresent()) {
-            mutations.add(RangeData.deletion(ExpiryKey.ofTable(keyspace)));
+            mutations.add(RangeData.deletion(TtlKey.ofTable(keyspace)));
             mutations.add(RangeData.deletion(ChangeRecord.ofTable(keyspace)));
             mutations.add(RangeData.deletion(FeedEvaluator.numbers(keyspace)));
             mutations.add(new Mutation.Delete(TableRules.key(keyspace)));
@@ -62,24 +62,24 @@ public final class Maintenance {
                 || known.filter(rules -> rules.version() >= assigned.version()).isPresent()) {
             return List.of();
         }
-        Optional<ExpiryRule> before = known.flatMap(TableRules::expiry);
+        Optional<TtlRule> before = known.flatMap(TableRules::ttl);
         boolean isSame =
                 before.isPresent()
-                        && assigned.expiry()
+                        && assigned.ttl()
                                 .filter(rule -> rule.since() == before.get().since())
                                 .isPresent();
         List<Mutation> mutations = new ArrayList<>();
         if (before.isPresent() && !isSame) {
-            mutations.add(RangeData.deletion(ExpiryKey.ofTable(keyspace)));
+            mutations.add(RangeData.deletion(TtlKey.ofTable(keyspace)));
         }
-        Optional<ExpiryRule> expiry =
-                assigned.expiry()
+        Optional<TtlRule> ttl =
+                assigned.ttl()
                         .map(rule ->
                                 isSame
                                         ? rule.walkedTo(before.orElseThrow().walk())
                                         : rule.fromTheStart());
         mutations.add(
-                assigned.with(expiry)
+                assigned.with(ttl)
                         .with(assigned.bulk().appliedTo(keyspace, List.of(state)))
                         .with(IndexFeeds.under(state, assigned, known))
                         .with(known.map(TableRules::sessions).orElse(FeedSessions.NONE))

@@ -6,7 +6,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.table.LocalIndexKeys;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.PartitionState;
-import io.kvasir.node.partition.ttl.ExpiryKey;
+import io.kvasir.node.partition.ttl.TtlKey;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
@@ -25,11 +25,11 @@ public final class StrayEntries {
 
     /// Returns the store key ranges that may contain stray entries, among valid ones.
     ///
-    /// @param held the partition's range
-    public static List<KeyRange> places(KeyRange held) {
+    /// @param owned the partition's range
+    public static List<KeyRange> places(KeyRange owned) {
         List<KeyRange> places = new ArrayList<>(List.of(Space.EXPIRY.all()));
-        Bytes end = held.end();
-        for (Bytes boundary : end == null ? List.of(held.start()) : List.of(held.start(), end)) {
+        Bytes end = owned.end();
+        for (Bytes boundary : end == null ? List.of(owned.start()) : List.of(owned.start(), end)) {
             Bytes cut = ItemCollections.cutBy(boundary);
             if (cut != null) {
                 places.add(KeyRange.ofPrefix(Space.LOCAL_INDEX.key(cut)));
@@ -54,7 +54,7 @@ public final class StrayEntries {
 
     /// Whether the store key is an expiry index entry or a pointer for an item in the range.
     public static boolean isOf(KeyRange range, Bytes storeKey) {
-        return (Space.EXPIRY.holds(storeKey) && range.contains(ExpiryKey.globalKey(storeKey)))
+        return (Space.EXPIRY.holds(storeKey) && range.contains(TtlKey.globalKey(storeKey)))
                 || (Space.LOCAL_INDEX.holds(storeKey)
                         && range.contains(LocalIndexKeys.itemKey(Space.inner(storeKey))));
     }

@@ -6,14 +6,14 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.node.partition.ExpiryRule;
-import io.kvasir.node.partition.ExpirySweep;
 import io.kvasir.node.partition.FeedSessions;
-import io.kvasir.node.partition.Merging.Absorbing;
+import io.kvasir.node.partition.Merging.Receiving;
 import io.kvasir.node.partition.Merging.Sealed;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
+import io.kvasir.node.partition.TtlRule;
+import io.kvasir.node.partition.TtlSweep;
 import io.kvasir.node.partition.count.Counts;
 import io.kvasir.node.partition.evaluation.FeedEvaluator;
 import io.kvasir.node.partition.format.RangeData;
@@ -73,28 +73,28 @@ public final class Merges {
             return List.of();
         }
         boolean resumes =
-                state.merging().orElse(null) instanceof Absorbing earlier
+                state.merging().orElse(null) instanceof Receiving earlier
                         && earlier.range().equals(range);
         List<Mutation> mutations = new ArrayList<>();
         for (KeyRange place : RangeData.places(range, kind -> !resumes || !kind.isCopiedAhead())) {
             mutations.add(RangeData.deletion(place));
         }
         mutations.addAll(StrayEntries.left(state.tables()));
-        mutations.add(new Absorbing(right, range, attempt, 0, 0).mutation());
+        mutations.add(new Receiving(right, range, attempt, 0, 0).mutation());
         return mutations;
     }
 
     /// Copies in records of the neighbour's store, and deletions of records that it no longer has.
     ///
     /// @param before the number of records that this attempt has copied so far
-    public static List<Mutation> absorb(
+    public static List<Mutation> mergeIn(
             PartitionState state,
             long attempt,
             long before,
             List<? extends Mutation> records,
             Function<Bytes, @Nullable Bytes> view) {
-        Absorbing absorbing = absorbing(state, attempt, before);
-        if (absorbing == null) {
+        Receiving receiving = receiving(state, attempt, before);
+        if (receiving == null) {
             return List.of();
         }
         List<Mutation> mutations = new ArrayList<>();
@@ -110,7 +110,7 @@ public final class Merges {
             }
             mutations.add(record);
         }
-        mutations.add(absorbing.with(records.size(), bytes).mutation());
+        mutations.add(receiving.with(records.size(), bytes).mutation());
         return mutations;
     }
 
@@ -120,14 +120,14 @@ public final class Merges {
     /// @param right the state of the sealed right partition
     public static List<Mutation> finish(
             PartitionState state, long attempt, long records, PartitionState right) {
-        Absorbing absorbing = absorbing(state, attempt, records);
+        Receiving receiving = receiving(state, attempt, records);
         // A split may have been evaluated while the merge's first entry was in flight.
-        if (absorbing == null
-                || !absorbing.right().equals(right.partition())
-                || !absorbing.range().start().equals(state.range().end())) {
+        if (receiving == null
+                || !receiving.right().equals(right.partition())
+                || !receiving.range().start().equals(state.range().end())) {
             return List.of();
         }
-        KeyRange whole = new KeyRange(state.range().start(), absorbing.range().end());
+        KeyRange whole = new KeyRange(state.range().start(), receiving.range().end());
         List<Mutation> mutations = new ArrayList<>(dropped(state, right));
         mutations.addAll(rules(state, right));
         mutations.addAll(Counts.merge(state, right));
@@ -142,9 +142,9 @@ public final class Merges {
         List<Mutation> mutations = new ArrayList<>();
         for (int each : left.droppedKeyspaces()) {
             KeyspaceId keyspace = new KeyspaceId(each);
-            KeyRange held = right.range().intersection(GlobalKey.keyspaceRange(keyspace));
-            if (held != null && !right.isDropped(keyspace)) {
-                mutations.addAll(RangeData.removalOfTable(held));
+            KeyRange owned = right.range().intersection(GlobalKey.keyspaceRange(keyspace));
+            if (owned != null && !right.isDropped(keyspace)) {
+                mutations.addAll(RangeData.removalOfTable(owned));
             }
         }
         for (int each : right.droppedKeyspaces()) {
@@ -175,7 +175,7 @@ public final class Merges {
             FeedSessions sessions = here.map(TableRules::sessions).orElse(FeedSessions.NONE);
             TableRules whole =
                     later.with(
-                                    later.expiry()
+                                    later.ttl()
                                             .map(rule ->
                                                     isIndexed
                                                             ? rule.walkedTo(Optional.empty())
@@ -195,7 +195,7 @@ public final class Merges {
             }
         }
         if (!keyspaces.isEmpty()) {
-            mutations.add(new Mutation.Delete(ExpirySweep.KEY));
+            mutations.add(new Mutation.Delete(TtlSweep.KEY));
         }
         return mutations;
     }
@@ -204,10 +204,10 @@ public final class Merges {
         if (!state.range().overlaps(GlobalKey.keyspaceRange(keyspace))) {
             return true;
         }
-        Optional<ExpiryRule> known = state.tables().expiry(keyspace);
+        Optional<TtlRule> known = state.tables().ttlRule(keyspace);
         return known.isPresent()
                 && known.get().walk().isEmpty()
-                && rules.expiry().filter(rule -> rule.since() == known.get().since()).isPresent();
+                && rules.ttl().filter(rule -> rule.since() == known.get().since()).isPresent();
     }
 
     /// Abandons the merge permanently by consuming its epoch.
@@ -218,8 +218,8 @@ public final class Merges {
             return List.of();
         }
         List<Mutation> mutations = new ArrayList<>();
-        if (state.merging().orElse(null) instanceof Absorbing absorbing) {
-            mutations.addAll(RangeData.removal(absorbing.range()));
+        if (state.merging().orElse(null) instanceof Receiving receiving) {
+            mutations.addAll(RangeData.removal(receiving.range()));
             mutations.addAll(StrayEntries.left(state.tables()));
             mutations.add(new Mutation.Delete(PartitionState.MERGE));
         }
@@ -227,17 +227,17 @@ public final class Merges {
         return mutations;
     }
 
-    private static @Nullable Absorbing absorbing(PartitionState state, long attempt, long records) {
-        return state.merging().orElse(null) instanceof Absorbing absorbing
-                        && absorbing.attempt() == attempt
-                        && absorbing.records() == records
-                ? absorbing
+    private static @Nullable Receiving receiving(PartitionState state, long attempt, long records) {
+        return state.merging().orElse(null) instanceof Receiving receiving
+                        && receiving.attempt() == attempt
+                        && receiving.records() == records
+                ? receiving
                 : null;
     }
 
     /// Selects the store keys to copy from the right partition, whose store may still contain
     /// records that it no longer owns.
-    public static Predicate<Bytes> absorbed(KeyRange range) {
+    public static Predicate<Bytes> merged(KeyRange range) {
         List<KeyRange> places = RangeData.places(range);
         return storeKey ->
                 !isOfPartition(storeKey)

@@ -7,11 +7,11 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.node.partition.ExpirySweep;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.SplitManifest.Phase;
 import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.TtlSweep;
 import io.kvasir.node.partition.format.KeyRanges;
 import io.kvasir.node.partition.format.RangeData;
 import io.kvasir.node.partition.index.IndexFeeds;
@@ -154,7 +154,7 @@ public final class Splits {
                         RangeData.deletion(ChangeRecord.ofTable(new KeyspaceId(keyspace), later)));
             }
         }
-        mutations.add(new Mutation.Delete(ExpirySweep.KEY));
+        mutations.add(new Mutation.Delete(TtlSweep.KEY));
         mutations.add(new Mutation.Delete(IndexFeeds.OPENED));
         // The step numbers include steps that the parent applied after the split. The child needs
         // none, because old steps are addressed to the parent.

@@ -27,8 +27,8 @@ public record StreamRule(
     }
 
     /// Returns the shards that overlap a range of global keys.
-    public List<Shard> shardsOf(KeyRange held) {
-        return shards.stream().filter(shard -> shard.range().overlaps(held)).toList();
+    public List<Shard> shardsOf(KeyRange owned) {
+        return shards.stream().filter(shard -> shard.range().overlaps(owned)).toList();
     }
 
     public static StreamRule fromWire(io.kvasir.proto.internal.v1.StreamRule wire) {

@@ -101,7 +101,7 @@ public record TransactionRecord(
         return withFinished(true).withChangedAtMs(nowMs);
     }
 
-    public TransactionRecord refusing(long number) {
+    public TransactionRecord rejecting(long number) {
         return withRefusedTo(Math.max(refusedTo, number));
     }
 
@@ -160,7 +160,7 @@ public record TransactionRecord(
         TransactionId transaction =
                 new TransactionId(reader.bytes(), reader.bytes(), reader.varint(), reader.bytes());
         long fingerprint = reader.fixed64();
-        long refusedTo = reader.varint();
+        long rejectedTo = reader.varint();
         long changedAtMs = reader.varint();
         int count = reader.varint32();
         List<LockedKey> locks = new ArrayList<>(Math.min(count, Limits.TRANSACTION_ACTIONS_MAX));
@@ -172,7 +172,7 @@ public record TransactionRecord(
                 state,
                 clientToken,
                 fingerprint,
-                refusedTo,
+                rejectedTo,
                 changedAtMs,
                 finished,
                 locks,

@@ -5,7 +5,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader;
 import java.io.IOException;
 import java.util.List;
@@ -148,22 +148,22 @@ final class CachedPartitionStore implements PartitionStore {
     }
 
     @Override
-    public StagedCopy stage() {
-        StagedCopy copy = store.stage();
-        return new StagedCopy() {
+    public StagedSnapshot stage() {
+        StagedSnapshot snapshot = store.stage();
+        return new StagedSnapshot() {
             @Override
             public void put(Bytes key, Bytes value) throws IOException {
-                copy.put(key, value);
+                snapshot.put(key, value);
             }
 
             @Override
             public void commit() {
-                changeAll(copy::commit);
+                changeAll(snapshot::commit);
             }
 
             @Override
             public void close() {
-                copy.close();
+                snapshot.close();
             }
         };
     }

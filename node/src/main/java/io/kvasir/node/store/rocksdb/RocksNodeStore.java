@@ -3,7 +3,7 @@ package io.kvasir.node.store.rocksdb;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.PartitionStore;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class RocksNodeStore implements NodeStore {
     private final Path directory;
     private final RocksOptions options;
     private final AccessOptions access;
-    private final DamagedTableLog damage;
+    private final CorruptSstLog corruptSsts;
     private final RocksDB database;
     private final ColumnFamilyHandle defaultFamily;
     private final ConcurrentSkipListMap<PartitionId, RocksPartitionStore> stores =
@@ -82,7 +82,7 @@ public final class RocksNodeStore implements NodeStore {
                         config.cacheBytes(), config.writeBufferBytes(), config.flushOnClose());
         this.access = new AccessOptions();
         Files.createDirectories(directory);
-        this.damage = new DamagedTableLog(directory.resolve("damaged-tables"), database());
+        this.corruptSsts = new CorruptSstLog(directory.resolve("damaged-tables"), database());
         deleteTree(staging());
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         try (Options listing = new Options()) {
@@ -123,19 +123,20 @@ public final class RocksNodeStore implements NodeStore {
     private RocksDB opened(List<ColumnFamilyDescriptor> families, List<ColumnFamilyHandle> handles)
             throws RocksDBException {
         String path = database().toString();
-        Set<String> noted = damage.tables();
+        Set<String> noted = corruptSsts.tables();
         if (!noted.isEmpty()) {
-            families.retainAll(DamagedTables.drop(database(), options.database, families, noted));
-            damage.clear();
+            families.retainAll(
+                    CorruptSstRecovery.drop(database(), options.database, families, noted));
+            corruptSsts.clear();
         }
         try {
             return RocksDB.open(options.database, path, families, handles);
         } catch (RocksDBException e) {
-            if (!DamagedTables.isDamage(e)) {
+            if (!CorruptSstRecovery.isCorruption(e)) {
                 throw e;
             }
             families.retainAll(
-                    DamagedTables.drop(database(), options.database, families, Set.of()));
+                    CorruptSstRecovery.drop(database(), options.database, families, Set.of()));
             handles.clear();
             return RocksDB.open(options.database, path, families, handles);
         }
@@ -196,7 +197,7 @@ public final class RocksNodeStore implements NodeStore {
 
     private RocksPartitionStore store(PartitionId partition, Generation generation) {
         return new RocksPartitionStore(
-                partition, database, generation, access, flushes, this::stage, damage);
+                partition, database, generation, access, flushes, this::stage, corruptSsts);
     }
 
     @Override
@@ -348,11 +349,11 @@ public final class RocksNodeStore implements NodeStore {
         }
     }
 
-    private StagedCopy stage(RocksPartitionStore store) {
+    private StagedSnapshot stage(RocksPartitionStore store) {
         Options tables = new Options(options.database, options.columnFamily);
         // Use a unique directory: a snapshot may still arrive for a replica that was removed and
         // recreated.
-        return new RocksStagedCopy(
+        return new RocksStagedSnapshot(
                 staging().resolve(store.partition() + "." + staged.incrementAndGet()),
                 tables,
                 files -> swap(store, files));

@@ -6,7 +6,7 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
 import io.kvasir.node.store.StoreReader;
@@ -38,14 +38,14 @@ final class RocksPartitionStore implements PartitionStore {
     private final PartitionId partition;
     private final RocksDB database;
     private final Executor flushes;
-    private final DamagedTableLog damage;
+    private final CorruptSstLog corruptSsts;
     private final CopyTarget copies;
     private final AccessOptions access;
     private volatile @Nullable Generation current;
 
     /// A factory of staging areas for incoming snapshots.
     interface CopyTarget {
-        StagedCopy stage(RocksPartitionStore store);
+        StagedSnapshot stage(RocksPartitionStore store);
     }
 
     RocksPartitionStore(
@@ -55,14 +55,14 @@ final class RocksPartitionStore implements PartitionStore {
             AccessOptions access,
             Executor flushes,
             CopyTarget copies,
-            DamagedTableLog damage) {
+            CorruptSstLog corruptSsts) {
         this.partition = partition;
         this.database = database;
         this.current = current;
         this.access = access;
         this.flushes = flushes;
         this.copies = copies;
-        this.damage = damage;
+        this.corruptSsts = corruptSsts;
     }
 
     @Override
@@ -349,7 +349,7 @@ final class RocksPartitionStore implements PartitionStore {
     }
 
     @Override
-    public StagedCopy stage() {
+    public StagedSnapshot stage() {
         return copies.stage(this);
     }
 
@@ -388,7 +388,7 @@ final class RocksPartitionStore implements PartitionStore {
         if (status == null || status.getCode() != Status.Code.Corruption) {
             return new StoreException(message, cause);
         }
-        damage.note(cause);
+        corruptSsts.note(cause);
         return new CorruptionException(message, cause);
     }
 }

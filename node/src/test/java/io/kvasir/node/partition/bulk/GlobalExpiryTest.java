@@ -21,7 +21,7 @@ import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.partition.stream.StreamedChange;
-import io.kvasir.node.partition.ttl.Expiry;
+import io.kvasir.node.partition.ttl.TtlEntries;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.StreamCodec;
@@ -101,7 +101,7 @@ class GlobalExpiryTest {
                         state.tables(),
                         state.hybridTime(),
                         true,
-                        Expiry.expire(state, entries, nowSeconds, leader.replica.store::get),
+                        TtlEntries.expire(state, entries, nowSeconds, leader.replica.store::get),
                         leader.replica.store::get));
     }
 

@@ -143,19 +143,20 @@ final class Leader {
 
     CutResponse cut() {
         fence(_ -> Cuts.ENTRY);
-        return Cuts.cut(replica.state, replica, held());
+        return Cuts.cut(replica.state, replica, ownedRange());
     }
 
     ReadLogResponse read(long after, boolean localOnly) {
         assertThat(covers(after)).isTrue();
-        return LogPages.read(replica.state, replica, held(), after, Long.MAX_VALUE, localOnly);
+        return LogPages.read(
+                replica.state, replica, ownedRange(), after, Long.MAX_VALUE, localOnly);
     }
 
     boolean covers(long after) {
         return LogPages.covers(replica.state, TABLE, after);
     }
 
-    private KeyRange held() {
+    private KeyRange ownedRange() {
         return replica.state.range().intersection(KEYS);
     }
 
@@ -172,11 +173,11 @@ final class Leader {
         fence(state -> Merges.begin(state, state.epoch(), right.partition(), right.range(), 1));
         List<Mutation.Put> records =
                 neighbour.replica.store.entrySet().stream()
-                        .filter(each -> Merges.absorbed(right.range()).test(each.getKey()))
+                        .filter(each -> Merges.merged(right.range()).test(each.getKey()))
                         .map(each -> new Mutation.Put(each.getKey(), each.getValue()))
                         .toList();
         replica.log(
-                Merges.absorb(replica.state, 1, 0, records, replica.store::get),
+                Merges.mergeIn(replica.state, 1, 0, records, replica.store::get),
                 right.hybridTime());
         fence(state -> Merges.finish(state, 1, records.size(), right));
     }

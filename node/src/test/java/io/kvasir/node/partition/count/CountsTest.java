@@ -96,14 +96,14 @@ class CountsTest {
 
     /// Proposes blind writes as a leader would.
     private void write(MemoryReplica replica, Mutation... mutations) {
-        KeyRange held = replica.state.range();
+        KeyRange owned = replica.state.range();
         List<Mutation> entry = new ArrayList<>();
         for (Mutation mutation : mutations) {
             entry.add(mutation);
-            counting.count(held, List.of(mutation), (key, tier) -> look(replica, key, tier));
+            counting.count(owned, List.of(mutation), (key, tier) -> look(replica, key, tier));
         }
         counting.countIndexes(replica.state, List.of(mutations), replica.store::get);
-        entry.addAll(counting.records(held, replica.store::get));
+        entry.addAll(counting.records(owned, replica.store::get));
         assertThat(replica.log(entry)).isTrue();
     }
 
@@ -133,8 +133,8 @@ class CountsTest {
 
     /// Scans a table's items as a leader's recount would.
     private static Recount look(MemoryReplica replica, KeyspaceId table) {
-        KeyRange held = replica.state.range().intersection(GlobalKey.keyspaceRange(table));
-        KeyRange place = Space.ITEM.range(held);
+        KeyRange owned = replica.state.range().intersection(GlobalKey.keyspaceRange(table));
+        KeyRange place = Space.ITEM.range(owned);
         List<Bytes> values = new ArrayList<>();
         LocalIndexSizes[] indexes = {LocalIndexSizes.NONE};
         replica.store.forEach((key, value) -> {
@@ -147,7 +147,7 @@ class CountsTest {
         return new Recount(
                 table,
                 replica.state.epoch(),
-                records(replica, held),
+                records(replica, owned),
                 values.size(),
                 values.stream().mapToLong(StoredItem::sizeBytes).sum(),
                 indexes[0]);
@@ -174,10 +174,10 @@ class CountsTest {
     void countsItemOnceWhenOneEvaluationChangesItTwice() {
         Bytes key = key(TABLE, 1);
         write(whole, put(key, 10));
-        KeyRange held = whole.state.range();
+        KeyRange owned = whole.state.range();
         List<Mutation> twice = List.of(delete(key), delete(key));
-        counting.count(held, twice, (at, tier) -> look(whole, at, tier));
-        whole.log(counting.records(held, whole.store::get));
+        counting.count(owned, twice, (at, tier) -> look(whole, at, tier));
+        whole.log(counting.records(owned, whole.store::get));
         assertCounted(whole, TABLE, 0, 0);
     }
 
@@ -418,11 +418,11 @@ class CountsTest {
         left.log(Merges.begin(left.state, left.state.epoch(), right.state.partition(), range, 1));
         List<Mutation.Put> records = new ArrayList<>();
         right.store.forEach((key, value) -> {
-            if (Merges.absorbed(range).test(key)) {
+            if (Merges.merged(range).test(key)) {
                 records.add(new Mutation.Put(key, value));
             }
         });
-        left.log(Merges.absorb(left.state, 1, 0, records, left.store::get));
+        left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
         left.log(Merges.finish(left.state, 1, records.size(), right.reloaded()));
         assertThat(left.state.range()).isEqualTo(KeyRange.ALL);
         assertThat(left.reloaded().tables()).isEqualTo(left.state.tables());

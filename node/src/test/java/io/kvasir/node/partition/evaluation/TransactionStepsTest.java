@@ -13,11 +13,11 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
-import io.kvasir.node.partition.command.TransactionAnswer;
-import io.kvasir.node.partition.command.TransactionAnswer.Accepted;
-import io.kvasir.node.partition.command.TransactionAnswer.ActionResult;
-import io.kvasir.node.partition.command.TransactionAnswer.Recorded;
-import io.kvasir.node.partition.command.TransactionAnswer.Refused;
+import io.kvasir.node.partition.command.TransactionResult;
+import io.kvasir.node.partition.command.TransactionResult.Accepted;
+import io.kvasir.node.partition.command.TransactionResult.ActionResult;
+import io.kvasir.node.partition.command.TransactionResult.Recorded;
+import io.kvasir.node.partition.command.TransactionResult.Rejected;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.evaluation.TransactionEvaluator.StepEvaluation;
@@ -64,8 +64,8 @@ class TransactionStepsTest {
                 new TransactionStep.Commit(id, List.of(put("new", Optional.empty())), List.of());
         begin(id);
         var committed =
-                assertInstanceOf(TransactionAnswer.Committed.class, evaluate(commit).answer());
-        assertEquals(State.COMMITTED, recorded(evaluate(commit).answer()).state());
+                assertInstanceOf(TransactionResult.Committed.class, evaluate(commit).result());
+        assertEquals(State.COMMITTED, recorded(evaluate(commit).result()).state());
         assertEquals(committed.record().version(), stored().version());
     }
 
@@ -77,9 +77,9 @@ class TransactionStepsTest {
                 new TransactionStep.Commit(id, List.of(put("new", Optional.empty())), List.of());
         begin(id);
         LockedKey lock = prepare(holder, "held");
-        assertInstanceOf(TransactionAnswer.Refused.class, evaluate(commit).answer());
+        assertInstanceOf(TransactionResult.Rejected.class, evaluate(commit).result());
         resolve(holder, lock);
-        assertEquals(State.ABORTED, recorded(evaluate(commit).answer()).state());
+        assertEquals(State.ABORTED, recorded(evaluate(commit).result()).state());
         assertEquals("held", value());
     }
 
@@ -122,7 +122,7 @@ class TransactionStepsTest {
     @Test
     void rejectsLateDuplicateOfRejectedExecute() {
         TransactionStep.Action exists = put("new", Optional.of(condition("attribute_exists(v)")));
-        assertInstanceOf(Refused.class, execute(id(1, "a"), exists));
+        assertInstanceOf(Rejected.class, execute(id(1, "a"), exists));
         store.put(Space.ITEM.key(KEY), item("old").encode(Space.ITEM.key(KEY)));
         assertEquals(State.ABORTED, recorded(execute(id(1, "a"), exists)).state());
         assertEquals("old", value());
@@ -186,7 +186,7 @@ class TransactionStepsTest {
         TransactionId elsewhere = new TransactionId(other, Bytes.utf8("token"), 1, Bytes.utf8("b"));
         StepEvaluation begun =
                 evaluate(new TransactionStep.Begin(elsewhere, 99, true, List.of(other)));
-        assertEquals(1, recorded(begun.answer()).fingerprint());
+        assertEquals(1, recorded(begun.result()).fingerprint());
     }
 
     @Test
@@ -261,16 +261,16 @@ class TransactionStepsTest {
         return new TransactionId(KEY, Bytes.utf8("token"), number, Bytes.utf8(attempt));
     }
 
-    private TransactionAnswer begin(TransactionId id) {
-        return evaluate(new TransactionStep.Begin(id, 1, true, List.of(KEY))).answer();
+    private TransactionResult begin(TransactionId id) {
+        return evaluate(new TransactionStep.Begin(id, 1, true, List.of(KEY))).result();
     }
 
-    private TransactionAnswer decide(TransactionId id, boolean commit, LockedKey... locks) {
-        return evaluate(new TransactionStep.Decide(id, commit, List.of(locks))).answer();
+    private TransactionResult decide(TransactionId id, boolean commit, LockedKey... locks) {
+        return evaluate(new TransactionStep.Decide(id, commit, List.of(locks))).result();
     }
 
-    private TransactionAnswer execute(TransactionId id, TransactionStep.Action action) {
-        return evaluate(new TransactionStep.Execute(id, 1, true, List.of(action))).answer();
+    private TransactionResult execute(TransactionId id, TransactionStep.Action action) {
+        return evaluate(new TransactionStep.Execute(id, 1, true, List.of(action))).result();
     }
 
     private LockedKey prepare(TransactionId id, String value) {
@@ -278,11 +278,11 @@ class TransactionStepsTest {
     }
 
     private LockedKey prepare(TransactionId id, TransactionStep.Action action) {
-        TransactionAnswer answer =
-                evaluate(new TransactionStep.Prepare(id, List.of(action))).answer();
-        Accepted accepted = assertInstanceOf(Accepted.class, answer);
-        ActionResult.Fine fine =
-                assertInstanceOf(ActionResult.Fine.class, accepted.actions().getFirst());
+        TransactionResult result =
+                evaluate(new TransactionStep.Prepare(id, List.of(action))).result();
+        Accepted accepted = assertInstanceOf(Accepted.class, result);
+        ActionResult.Succeeded fine =
+                assertInstanceOf(ActionResult.Succeeded.class, accepted.actions().getFirst());
         return new LockedKey(KEY, fine.lockVersion());
     }
 
@@ -313,8 +313,8 @@ class TransactionStepsTest {
         }
     }
 
-    private static TransactionRecord recorded(TransactionAnswer answer) {
-        return assertInstanceOf(Recorded.class, answer).record();
+    private static TransactionRecord recorded(TransactionResult result) {
+        return assertInstanceOf(Recorded.class, result).record();
     }
 
     private static StoredItem item(String value) {

@@ -17,15 +17,15 @@ class HybridTimeTest {
 
     @Test
     void advancesPastObservedVersion() {
-        long heard = HybridTime.next(0, NOW_MS + 900);
-        assertThat(HybridTime.next(NOW, heard, NOW_MS)).isEqualTo(heard + 1);
-        assertThat(HybridTime.next(heard + 7, heard, NOW_MS)).isEqualTo(heard + 8);
+        long received = HybridTime.next(0, NOW_MS + 900);
+        assertThat(HybridTime.next(NOW, received, NOW_MS)).isEqualTo(received + 1);
+        assertThat(HybridTime.next(received + 7, received, NOW_MS)).isEqualTo(received + 8);
         assertThat(HybridTime.next(NOW, 0, NOW_MS + 1)).isEqualTo(NOW + (1 << 16));
     }
 
     @Test
     void ignoresObservedVersionADayAhead() {
-        long heard = HybridTime.next(0, NOW_MS + Duration.ofDays(1).toMillis());
-        assertThat(HybridTime.next(NOW, heard, NOW_MS)).isEqualTo(NOW + 1);
+        long received = HybridTime.next(0, NOW_MS + Duration.ofDays(1).toMillis());
+        assertThat(HybridTime.next(NOW, received, NOW_MS)).isEqualTo(NOW + 1);
     }
 }

@@ -166,7 +166,7 @@ class IndexFeedsTest {
                 Commands.evaluate(
                         step, new EvaluationContext(++version, 0, replica.store::get, false));
         replica.log(result.mutations());
-        return ((FeedStep.Answer) result.outcome()).taken();
+        return ((FeedStep.Applied) result.outcome()).taken();
     }
 
     @Test

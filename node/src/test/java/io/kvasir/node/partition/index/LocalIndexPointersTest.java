@@ -16,18 +16,18 @@ import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.LocalIndexKeys;
-import io.kvasir.node.partition.ExpiryRule;
 import io.kvasir.node.partition.MemoryReplica;
 import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.maintenance.StrayEntries;
 import io.kvasir.node.partition.split.Merges;
 import io.kvasir.node.partition.split.Splits;
-import io.kvasir.node.partition.ttl.Expiry;
-import io.kvasir.node.partition.ttl.ExpiryKey;
+import io.kvasir.node.partition.ttl.TtlEntries;
+import io.kvasir.node.partition.ttl.TtlKey;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.ItemCodec;
@@ -68,8 +68,7 @@ class LocalIndexPointersTest {
     private static TableRules rules(long version) {
         return new TableRules(
                 version,
-                Optional.of(
-                        new ExpiryRule(Bytes.utf8("until"), 1, false, Optional.of(Bytes.EMPTY))),
+                Optional.of(new TtlRule(Bytes.utf8("until"), 1, false, Optional.of(Bytes.EMPTY))),
                 List.of(BY_YEAR, BY_LABEL));
     }
 
@@ -139,10 +138,11 @@ class LocalIndexPointersTest {
     void expiryDeletesPointersOfItem() {
         put(replica, "x", item(1959).with("until", AttributeValue.of(NOW)));
         put(replica, "y", item(1960));
-        Mutation.Put note = ExpiryKey.indexEntry(ExpiryKey.step(NOW), key("x"));
+        Mutation.Put note = TtlKey.indexEntry(TtlKey.step(NOW), key("x"));
         replica.log(List.of(note));
         replica.log(
-                Expiry.expire(replica.state, List.of(note.key()), NOW + 60, replica.store::get));
+                TtlEntries.expire(
+                        replica.state, List.of(note.key()), NOW + 60, replica.store::get));
         assertThat(replica.keys(Space.ITEM)).containsExactly(key("y"));
         assertThat(pointers(replica)).containsExactly(pointer(1960, "y"));
     }
@@ -165,13 +165,13 @@ class LocalIndexPointersTest {
 
     /// Deletes stray entries as a replica's background sweep would.
     private static void sweep(MemoryReplica replica) {
-        KeyRange held = replica.state.range();
+        KeyRange owned = replica.state.range();
         assertThat(replica.store).containsKey(StrayEntries.MARK);
         assertThat(StrayEntries.mayGo(replica.state)).isTrue();
-        for (KeyRange place : StrayEntries.places(held)) {
+        for (KeyRange place : StrayEntries.places(owned)) {
             replica.store
                     .keySet()
-                    .removeIf(key -> place.contains(key) && !StrayEntries.isOf(held, key));
+                    .removeIf(key -> place.contains(key) && !StrayEntries.isOf(owned, key));
         }
     }
 
@@ -234,11 +234,11 @@ class LocalIndexPointersTest {
         left.log(Merges.begin(left.state, Epoch.FIRST, right.state.partition(), range, 1));
         List<Mutation.Put> records = new ArrayList<>();
         right.store.forEach((key, value) -> {
-            if (Merges.absorbed(range).test(key)) {
+            if (Merges.merged(range).test(key)) {
                 records.add(new Mutation.Put(key, value));
             }
         });
-        left.log(Merges.absorb(left.state, 1, 0, records, left.store::get));
+        left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
         left.log(Merges.finish(left.state, 1, records.size(), right.state));
         assertThat(left.state.range()).isEqualTo(KeyRange.ALL);
     }

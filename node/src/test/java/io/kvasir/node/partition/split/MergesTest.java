@@ -11,7 +11,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
-import io.kvasir.node.partition.Merging.Absorbing;
+import io.kvasir.node.partition.Merging.Receiving;
 import io.kvasir.node.partition.Merging.Sealed;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.Transition;
@@ -103,9 +103,9 @@ class MergesTest {
         left.log(Merges.begin(left.state, Epoch.FIRST, RIGHT, SECOND_HALF, attempt), 20);
     }
 
-    private boolean absorb(long attempt, long before, Mutation.Put... records) {
+    private boolean mergeIn(long attempt, long before, Mutation.Put... records) {
         List<Mutation> mutations =
-                Merges.absorb(left.state, attempt, before, List.of(records), left.store::get);
+                Merges.mergeIn(left.state, attempt, before, List.of(records), left.store::get);
         return !mutations.isEmpty() && left.log(mutations, 20);
     }
 
@@ -115,7 +115,7 @@ class MergesTest {
         right.log(List.of(item("x"), lock("x"), lock("y")), 90);
         assertThat(right.log(Merges.seal(right.state, Epoch.FIRST, SEAL), 91)).isTrue();
         begin(1);
-        assertThat(absorb(1, 0, item("x"), lock("x"), lock("y"))).isTrue();
+        assertThat(mergeIn(1, 0, item("x"), lock("x"), lock("y"))).isTrue();
         assertThat(left.state.locks()).as("nobody sees them yet").isEqualTo(1);
         assertThat(left.state.range()).isEqualTo(FIRST_HALF);
         assertThat(left.log(Merges.finish(left.state, 1, 3, right.reloaded()), 91)).isTrue();
@@ -162,12 +162,12 @@ class MergesTest {
     void ignoresBatchOfAnotherAttemptOrOutOfOrder() {
         right.log(Merges.seal(right.state, Epoch.FIRST, SEAL), 1);
         begin(1);
-        assertThat(absorb(1, 0, item("x"), lock("x"))).isTrue();
-        assertThat(absorb(1, 0, item("x"))).as("again").isFalse();
+        assertThat(mergeIn(1, 0, item("x"), lock("x"))).isTrue();
+        assertThat(mergeIn(1, 0, item("x"))).as("again").isFalse();
         begin(2);
         assertThat(left.store).containsKey(item("x").key()).doesNotContainKey(lock("x").key());
-        assertThat(absorb(1, 2, item("y"))).isFalse();
-        assertThat(absorb(2, 0, item("x"))).isTrue();
+        assertThat(mergeIn(1, 2, item("y"))).isFalse();
+        assertThat(mergeIn(2, 0, item("x"))).isTrue();
         assertThat(Merges.finish(left.state, 1, 1, right.state)).isEmpty();
         assertThat(Merges.finish(left.state, 2, 2, right.state)).isEmpty();
         assertThat(Merges.finish(left.state, 2, 1, right.state)).isNotEmpty();
@@ -195,7 +195,7 @@ class MergesTest {
     void abandonedMergeLeavesNoData() {
         left.log(List.of(item("a")), 5);
         begin(1);
-        absorb(1, 0, item("x"), lock("x"));
+        mergeIn(1, 0, item("x"), lock("x"));
         left.log(Merges.abandon(left.state, Epoch.FIRST), 30);
         assertThat(left.store).containsKey(item("a").key()).doesNotContainKey(item("x").key());
         assertThat(left.store).doesNotContainKey(lock("x").key());
@@ -215,7 +215,7 @@ class MergesTest {
         whole.log(Merges.begin(whole.state, Epoch.FIRST.next(), RIGHT, SECOND_HALF, 1), 3);
         assertThat(whole.state.splits()).isEmpty();
         assertThat(whole.reloaded()).isEqualTo(whole.state);
-        assertThat(whole.state.merging().orElseThrow()).isInstanceOf(Absorbing.class);
+        assertThat(whole.state.merging().orElseThrow()).isInstanceOf(Receiving.class);
     }
 
     @Test
@@ -237,7 +237,7 @@ class MergesTest {
         second.log(Merges.seal(second.state, Epoch.FIRST, SEAL), 4);
         first.log(Merges.begin(first.state, Epoch.FIRST, RIGHT, new KeyRange(within, null), 1), 5);
         Mutation.Put late = new Mutation.Put(Space.ITEM.key(within), Bytes.utf8("value"));
-        first.log(Merges.absorb(first.state, 1, 0, List.of(late), first.store::get), 6);
+        first.log(Merges.mergeIn(first.state, 1, 0, List.of(late), first.store::get), 6);
         first.log(Merges.finish(first.state, 1, 1, second.state), 7);
         assertThat(first.store).doesNotContainKey(late.key());
         assertThat(first.state.isDropped(both)).isTrue();
@@ -254,10 +254,10 @@ class MergesTest {
                 new Mutation.Put(TokenKey.ofName(Bytes.utf8("other")), Bytes.utf8("right"));
         left.log(List.of(known), 1);
         begin(1);
-        assertThat(absorb(1, 0, same, other)).isTrue();
+        assertThat(mergeIn(1, 0, same, other)).isTrue();
         assertThat(left.store).containsEntry(known.key(), known.value());
         assertThat(left.store).containsEntry(other.key(), other.value());
-        assertThat(Merges.absorbed(SECOND_HALF))
+        assertThat(Merges.merged(SECOND_HALF))
                 .accepts(other.key(), item("x").key())
                 .rejects(item("a").key());
     }

@@ -92,8 +92,8 @@ class RangeDataTest {
 
     @Test
     void mergeCopiesAllRecordsOfTheItems() {
-        assertThat(besides(HIGH)).allMatch(Merges.absorbed(new KeyRange(CUT, null)));
-        assertThat(besides(LOW)).noneMatch(Merges.absorbed(new KeyRange(CUT, null)));
+        assertThat(besides(HIGH)).allMatch(Merges.merged(new KeyRange(CUT, null)));
+        assertThat(besides(LOW)).noneMatch(Merges.merged(new KeyRange(CUT, null)));
     }
 
     @Test

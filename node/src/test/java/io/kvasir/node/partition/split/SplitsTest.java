@@ -69,7 +69,7 @@ class SplitsTest {
     }
 
     @Test
-    void snapshotTellsReceiverToJoinChild() {
+    void snapshotMakesReceiverJoinChild() {
         SplitManifest made = afterSplit(0).pendingSplits().getFirst();
         for (Phase phase : Phase.values()) {
             if (made.in(phase).mutation() instanceof Mutation.Put(Bytes key, Bytes value)) {

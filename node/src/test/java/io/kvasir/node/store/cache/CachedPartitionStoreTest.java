@@ -8,7 +8,7 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
@@ -68,9 +68,9 @@ class CachedPartitionStoreTest {
         }
 
         @Override
-        public StagedCopy stage() {
+        public StagedSnapshot stage() {
             ConcurrentSkipListMap<Bytes, Bytes> copy = new ConcurrentSkipListMap<>();
-            return new StagedCopy() {
+            return new StagedSnapshot() {
                 @Override
                 public void put(Bytes key, Bytes value) {
                     copy.put(key, value);
@@ -165,9 +165,9 @@ class CachedPartitionStoreTest {
     void snapshotInstallInvalidatesCache() throws IOException {
         put(KEY, "one");
         assertThat(get(KEY)).isEqualTo("one");
-        try (StagedCopy copy = cached.stage()) {
-            copy.put(KEY, Bytes.utf8("copied"));
-            copy.commit();
+        try (StagedSnapshot snapshot = cached.stage()) {
+            snapshot.put(KEY, Bytes.utf8("copied"));
+            snapshot.commit();
         }
         assertThat(get(KEY)).isEqualTo("copied");
     }

@@ -7,7 +7,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.ScanEnd;
@@ -32,7 +32,7 @@ class CacheEvictionTest {
     private final SplittableRandom random = new SplittableRandom(1);
     private final Set<Object> outcomes = new HashSet<>();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void cacheOnlyReadIsCorrectOrAMiss() throws Exception {
@@ -63,7 +63,8 @@ class CacheEvictionTest {
 
     private RocksNodeStore open(long cacheBytes) {
         return RocksNodeStore.open(
-                folder, new RocksNodeStore.Config(cacheBytes, 8 << 20, /* flushOnClose= */ false));
+                directory,
+                new RocksNodeStore.Config(cacheBytes, 8 << 20, /* flushOnClose= */ false));
     }
 
     /// Writes old values to the bottom level, and changes to a file above it.
@@ -72,11 +73,11 @@ class CacheEvictionTest {
         for (int i = 0; i < KEYS; i += 2) {
             model.put(key(i), Bytes.utf8("old " + i));
         }
-        try (StagedCopy copy = store.stage()) {
+        try (StagedSnapshot snapshot = store.stage()) {
             for (var entry : model.entrySet()) {
-                copy.put(entry.getKey(), entry.getValue());
+                snapshot.put(entry.getKey(), entry.getValue());
             }
-            copy.commit();
+            snapshot.commit();
         }
         List<Mutation> changes = new ArrayList<>();
         for (int i = 0; i < KEYS; i += 5) {

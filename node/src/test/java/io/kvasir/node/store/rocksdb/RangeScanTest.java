@@ -8,7 +8,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.ScanEnd;
@@ -146,9 +146,9 @@ class RangeScanTest {
     void installedSnapshotHasNoGaps() throws IOException {
         delete(0, RUN);
         assertThat(head(Tier.DISK)).isEmpty();
-        try (StagedCopy copy = store.stage()) {
-            copy.put(key(5), Bytes.EMPTY);
-            copy.commit();
+        try (StagedSnapshot snapshot = store.stage()) {
+            snapshot.put(key(5), Bytes.EMPTY);
+            snapshot.commit();
         }
         assertThat(head(Tier.DISK)).containsExactly(5);
     }

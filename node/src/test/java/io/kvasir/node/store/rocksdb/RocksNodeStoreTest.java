@@ -10,7 +10,7 @@ import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
-import io.kvasir.node.store.StagedCopy;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
 import io.kvasir.node.store.StoreReader;
@@ -38,11 +38,11 @@ class RocksNodeStoreTest {
     private static final PartitionId TWO = new PartitionId(2);
     private static final PartitionId HALF_OF_TWO = new PartitionId(3);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private RocksNodeStore open() {
         return RocksNodeStore.open(
-                folder, new RocksNodeStore.Config(16 << 20, 8 << 20, /* flushOnClose= */ false));
+                directory, new RocksNodeStore.Config(16 << 20, 8 << 20, /* flushOnClose= */ false));
     }
 
     @Test
@@ -128,7 +128,7 @@ class RocksNodeStoreTest {
     @Test
     void smallWritesToManyPartitionsUseLittleBufferMemory() throws Exception {
         var ample = new RocksNodeStore.Config(128 << 20, 128 << 20, /* flushOnClose= */ false);
-        try (RocksNodeStore store = RocksNodeStore.open(folder, ample)) {
+        try (RocksNodeStore store = RocksNodeStore.open(directory, ample)) {
             int partitions = 50;
             for (int i = 1; i <= partitions; i++) {
                 store.create(new PartitionId(i)).write(List.of(put("a", "a".repeat(4096))));
@@ -156,14 +156,14 @@ class RocksNodeStoreTest {
 
     @Test
     void unreadableSstFileDropsOnlyItsPartition() throws Exception {
-        Path damaged;
+        Path corrupt;
         try (RocksNodeStore store = open()) {
             filled(store, ONE);
             Set<Path> before = tables();
             filled(store, TWO);
-            damaged = tables().stream().filter(each -> !before.contains(each)).findFirst().get();
+            corrupt = tables().stream().filter(each -> !before.contains(each)).findFirst().get();
         }
-        flipNearEnd(damaged);
+        flipNearEnd(corrupt);
         for (int start = 0; start < 2; start++) {
             try (RocksNodeStore store = open()) {
                 assertThat(store.partitions()).containsExactly(ONE);
@@ -185,10 +185,10 @@ class RocksNodeStoreTest {
             RocksPartitionStore two = (RocksPartitionStore) store.create(TWO);
             two.write(List.of(put("a", "1"), put("z", "1")));
             two.flush().get(60, TimeUnit.SECONDS);
-            Path damaged = tables().stream().filter(t -> !before.contains(t)).findFirst().get();
-            byte[] content = Files.readAllBytes(damaged);
+            Path corrupt = tables().stream().filter(t -> !before.contains(t)).findFirst().get();
+            byte[] content = Files.readAllBytes(corrupt);
             content[10] ^= 1;
-            Files.write(damaged, content);
+            Files.write(corrupt, content);
             two.write(List.of(put("b", "2"), put("z", "2")));
             two.flush().get(60, TimeUnit.SECONDS);
             assertThatThrownBy(() -> store.rocks().compactRange(two.current().handle()))
@@ -239,7 +239,7 @@ class RocksNodeStoreTest {
     }
 
     private Set<Path> tables() throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(each -> each.toString().endsWith(".sst"))
                     .collect(Collectors.toSet());
         }
@@ -299,14 +299,14 @@ class RocksNodeStoreTest {
     @Test
     void evictedIndexBlockIsACacheMiss() throws IOException {
         try (RocksNodeStore store = open();
-                StagedCopy copy = store.create(ONE).stage()) {
+                StagedSnapshot snapshot = store.create(ONE).stage()) {
             // A snapshot's file is below level 0, so its index and filter are not pinned.
-            copy.put(Bytes.utf8("a"), Bytes.utf8("1"));
-            copy.put(Bytes.utf8("c"), Bytes.utf8("3"));
-            copy.commit();
+            snapshot.put(Bytes.utf8("a"), Bytes.utf8("1"));
+            snapshot.put(Bytes.utf8("c"), Bytes.utf8("3"));
+            snapshot.commit();
         }
         var noCache = new RocksNodeStore.Config(1, 8 << 20, /* flushOnClose= */ false);
-        try (RocksNodeStore store = RocksNodeStore.open(folder, noCache)) {
+        try (RocksNodeStore store = RocksNodeStore.open(directory, noCache)) {
             PartitionStore one = store.open(ONE);
             for (Bytes key : List.of(Bytes.utf8("a"), Bytes.utf8("b"))) {
                 Lookup inSnapshot = one.atOneMoment(reader -> reader.get(key, Tier.CACHE));
@@ -326,10 +326,10 @@ class RocksNodeStoreTest {
         try (RocksNodeStore store = open()) {
             PartitionStore one = store.create(ONE);
             one.write(List.of(put("old", "1")));
-            try (StagedCopy copy = one.stage()) {
-                copy.put(Bytes.utf8("new"), Bytes.utf8("2"));
+            try (StagedSnapshot snapshot = one.stage()) {
+                snapshot.put(Bytes.utf8("new"), Bytes.utf8("2"));
                 assertThat(text(one, "old")).isEqualTo("1");
-                copy.commit();
+                snapshot.commit();
             }
             assertThat(keys(one, KeyRange.ALL, Direction.FORWARD, 9)).containsExactly("new");
         }
@@ -347,8 +347,8 @@ class RocksNodeStoreTest {
         try (RocksNodeStore store = open()) {
             PartitionStore one = store.create(ONE);
             one.write(List.of(put("old", "1")));
-            try (StagedCopy copy = one.stage()) {
-                copy.put(Bytes.utf8("new"), Bytes.utf8("2"));
+            try (StagedSnapshot snapshot = one.stage()) {
+                snapshot.put(Bytes.utf8("new"), Bytes.utf8("2"));
             }
             assertThat(keys(one, KeyRange.ALL, Direction.FORWARD, 9)).containsExactly("old");
         }
@@ -413,15 +413,15 @@ class RocksNodeStoreTest {
     @Test
     void snapshotForRemovedReplicaDoesNotAffectItsSuccessor() throws IOException {
         try (RocksNodeStore store = open()) {
-            StagedCopy late = store.create(ONE).stage();
+            StagedSnapshot late = store.create(ONE).stage();
             late.put(Bytes.utf8("old"), Bytes.utf8("1"));
             store.drop(ONE);
             PartitionStore recreated = store.create(ONE);
-            try (StagedCopy copy = recreated.stage()) {
-                copy.put(Bytes.utf8("new"), Bytes.utf8("2"));
+            try (StagedSnapshot snapshot = recreated.stage()) {
+                snapshot.put(Bytes.utf8("new"), Bytes.utf8("2"));
                 assertThatThrownBy(late::commit).isInstanceOf(StoreClosedException.class);
                 late.close();
-                copy.commit();
+                snapshot.commit();
             }
             assertThat(keys(recreated, KeyRange.ALL, Direction.FORWARD, 9)).containsExactly("new");
         }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonEOFException;
-import io.kvasir.model.item.BrokenText;
+import io.kvasir.model.item.UnpairedSurrogates;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ final class UnicodeCheck {
         if (where != null) {
             throw DynamoDbException.validation(
                     body[at] == '\\'
-                            ? BrokenText.message((char) text.unit(at), where)
+                            ? UnpairedSurrogates.message((char) text.unit(at), where)
                             : "%s is not UTF-8: it has the byte 0x%02X".formatted(where, body[at]));
         }
     }

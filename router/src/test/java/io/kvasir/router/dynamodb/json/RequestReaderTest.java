@@ -120,12 +120,12 @@ class RequestReaderTest {
                         .concat(Bytes.ofHex(hex))
                         .concat(Bytes.utf8("\"}}}"));
 
-        DynamoDbException refused =
+        DynamoDbException rejected =
                 catchThrowableOfType(
                         DynamoDbException.class, () -> RequestReader.read(body.array(), SHAPE));
 
-        assertThat(refused.error().type()).isEqualTo(DynamoDbErrorType.VALIDATION);
-        assertThat(refused.error().message())
+        assertThat(rejected.error().type()).isEqualTo(DynamoDbErrorType.VALIDATION);
+        assertThat(rejected.error().message())
                 .isEqualTo("/Item/a/S is not UTF-8: it has the byte " + first);
     }
 

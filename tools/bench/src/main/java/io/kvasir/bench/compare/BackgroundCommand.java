@@ -26,7 +26,7 @@ abstract class BackgroundCommand implements Callable<Integer> {
     private static final int SECONDS_MAX = 3600;
 
     private final Screen screen;
-    private final String folderName;
+    private final String directoryName;
     private final BackgroundWork work;
 
     @Option(
@@ -56,11 +56,11 @@ abstract class BackgroundCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
-    @Mixin private WorkFolder folder = new WorkFolder();
+    @Mixin private WorkDirectory directory = new WorkDirectory();
 
-    BackgroundCommand(Screen screen, String folderName, BackgroundWork work) {
+    BackgroundCommand(Screen screen, String directoryName, BackgroundWork work) {
         this.screen = screen;
-        this.folderName = folderName;
+        this.directoryName = directoryName;
         this.work = work;
     }
 
@@ -69,7 +69,7 @@ abstract class BackgroundCommand implements Callable<Integer> {
         require("items", items, ITEMS_MAX);
         require("rate", rate, RATE_MAX);
         require("seconds", seconds, SECONDS_MAX);
-        Path place = folder.path(folderName);
+        Path place = directory.path(directoryName);
         KvasirServers servers =
                 new KvasirServers(place, new LoopbackPorts(new SecureRandom()), Variant.PLAIN);
         BackgroundRun run =
@@ -80,7 +80,7 @@ abstract class BackgroundCommand implements Callable<Integer> {
                         Duration.ofSeconds(seconds),
                         random(),
                         screen.err()::println);
-        folder.during(
+        directory.during(
                 place,
                 servers::stop,
                 () -> {

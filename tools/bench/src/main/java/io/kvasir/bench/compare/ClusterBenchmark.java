@@ -60,7 +60,7 @@ abstract class ClusterBenchmark implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
-    @Mixin private WorkFolder folder = new WorkFolder();
+    @Mixin private WorkDirectory directory = new WorkDirectory();
 
     ClusterBenchmark(Screen screen, int regionCount) {
         this.screen = screen;
@@ -78,12 +78,12 @@ abstract class ClusterBenchmark implements Callable<Integer> {
     public Integer call() throws Exception {
         validate();
         BackgroundCommand.require("router-heap", routerHeapMegabytes, 1 << 16);
-        Path place = folder.path("kvasir-bench-cluster");
+        Path place = directory.path("kvasir-bench-cluster");
         LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
         LocalCluster.create(place, LocalLayout.of(1, nodes, 1), ports);
         LocalRegions regions = LocalRegions.open(place).extendTo(regionCount, ports);
         SequencedMap<String, Double> figures = new LinkedHashMap<>();
-        folder.during(
+        directory.during(
                 place,
                 () -> regions.servers().forEach(ServerProcess::kill),
                 () -> {

@@ -85,7 +85,7 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Mixin private ClusterOptions cluster = new ClusterOptions();
 
-    @Mixin private WorkFolder folder = new WorkFolder();
+    @Mixin private WorkDirectory directory = new WorkDirectory();
 
     public CompareCommand(Screen screen) {
         this.screen = screen;
@@ -105,9 +105,9 @@ public final class CompareCommand implements Callable<Integer> {
             throw new InvalidArgumentException(
                     "baseline is '" + baseline + "'; it must be one of the targets " + targets);
         }
-        Path place = folder.path("kvasir-bench");
+        Path place = directory.path("kvasir-bench");
         List<Target> chosen = chosen(place);
-        folder.during(
+        directory.during(
                 place,
                 () -> chosen.forEach(Comparison::stopQuietly),
                 () ->

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /// same machine speed only when they are loaded simultaneously.
 final class Comparison {
     private static final Logger LOG = LoggerFactory.getLogger(Comparison.class);
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
 
     /// Long enough for a measurement, and short enough for the machine's speed to stay constant.
     private static final Duration TURN = Duration.ofSeconds(2);
@@ -177,7 +177,7 @@ final class Comparison {
     private void splitFurther(int count) throws Exception {
         for (Target target : partitioned) {
             letRun(target.started());
-            Readiness.await(target, ANSWER_TIMEOUT, target::checkRunning);
+            Readiness.await(target, RESPONSE_TIMEOUT, target::checkRunning);
             split(target, count);
         }
         measuring.forgetWarmUps();
@@ -266,7 +266,7 @@ final class Comparison {
             letRun(each.targets().stream().flatMap(target -> target.pids().stream()).toList());
             List<Callable<Optional<T>>> tasks = new ArrayList<>();
             for (Target target : each.targets()) {
-                Readiness.await(target, ANSWER_TIMEOUT, target::checkRunning);
+                Readiness.await(target, RESPONSE_TIMEOUT, target::checkRunning);
                 tasks.add(() -> unlessSkipped(target, workload, work));
             }
             try (ExecutorService threads = Executors.newFixedThreadPool(tasks.size())) {

@@ -75,7 +75,7 @@ public final class GrowthCommand implements Callable<Integer> {
 
     @Mixin private ClusterOptions cluster = new ClusterOptions();
 
-    @Mixin private WorkFolder folder = new WorkFolder();
+    @Mixin private WorkDirectory directory = new WorkDirectory();
 
     public GrowthCommand(Screen screen) {
         this.screen = screen;
@@ -90,7 +90,7 @@ public final class GrowthCommand implements Callable<Integer> {
             throw new InvalidArgumentException(
                     "picture is " + picture + "; its directory must exist");
         }
-        Path place = folder.path("kvasir-growth");
+        Path place = directory.path("kvasir-growth");
         Site site =
                 new Site(
                         place,
@@ -103,7 +103,7 @@ public final class GrowthCommand implements Callable<Integer> {
         Target chosen = chosen(new Targets(site, servers));
         Growth growth =
                 new Growth(plan, chosen, servers, atRest, load.random(), screen.err()::println);
-        folder.during(place, servers::stop, () -> show(growth.run(thenItems, thenPartitions)));
+        directory.during(place, servers::stop, () -> show(growth.run(thenItems, thenPartitions)));
         return 0;
     }
 
@@ -142,7 +142,7 @@ public final class GrowthCommand implements Callable<Integer> {
     private void show(List<Growth.Step> steps) throws IOException {
         print(steps);
         if (picture != null) {
-            Files.writeString(picture, Picture.ofGrowth(steps));
+            Files.writeString(picture, SvgChart.ofGrowth(steps));
         }
     }
 

@@ -71,7 +71,7 @@ public final class HotKeyCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
-    @Mixin private WorkFolder folder = new WorkFolder();
+    @Mixin private WorkDirectory directory = new WorkDirectory();
 
     public HotKeyCommand(Screen screen) {
         this.screen = screen;
@@ -81,10 +81,10 @@ public final class HotKeyCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         OverloadCommand.require("seconds", seconds, SECONDS_MAX);
         OverloadCommand.require("concurrency", callers, CALLERS_MAX);
-        Path place = folder.path("kvasir-hot-key");
+        Path place = directory.path("kvasir-hot-key");
         KvasirServers servers =
                 new KvasirServers(place, new LoopbackPorts(new SecureRandom()), Variant.PLAIN);
-        folder.during(
+        directory.during(
                 place,
                 servers::stop,
                 () -> {

@@ -27,7 +27,7 @@ public final class OutputOptions {
             table.lines().forEach(screen.out()::println);
         }
         if (picture != null) {
-            Files.writeString(picture, Picture.of(results));
+            Files.writeString(picture, SvgChart.of(results));
         }
     }
 }

@@ -77,7 +77,7 @@ public final class OverloadCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
-    @Mixin private WorkFolder folder = new WorkFolder();
+    @Mixin private WorkDirectory directory = new WorkDirectory();
 
     public OverloadCommand(Screen screen) {
         this.screen = screen;
@@ -103,10 +103,10 @@ public final class OverloadCommand implements Callable<Integer> {
         if (tls.given().usesTls()) {
             throw new InvalidArgumentException("the TLS options require --endpoint");
         }
-        Path place = folder.path("kvasir-overload");
+        Path place = directory.path("kvasir-overload");
         KvasirServers servers =
                 new KvasirServers(place, new LoopbackPorts(new SecureRandom()), Variant.PLAIN);
-        folder.during(
+        directory.during(
                 place,
                 servers::stop,
                 () -> {

@@ -1,7 +1,7 @@
 package io.kvasir.bench.cost;
 
 import io.kvasir.cli.terminal.Screen;
-import io.kvasir.runtime.file.FolderContent;
+import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ public final class CostCommand implements Callable<Integer> {
             names = "--dir",
             paramLabel = "DIR",
             description = "Directory for server data, removed at the end (default: temporary).")
-    private @Nullable Path folder;
+    private @Nullable Path directory;
 
     public CostCommand(Screen screen) {
         this.screen = screen;
@@ -68,7 +68,7 @@ public final class CostCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path work = FolderContent.newFolder(folder, "kvasir-cost");
+        Path work = DirectoryContent.newDirectory(directory, "kvasir-cost");
         List<Map<String, Object>> results = new ArrayList<>();
         try {
             for (int count : partitions) {
@@ -81,10 +81,10 @@ public final class CostCommand implements Callable<Integer> {
                                 count,
                                 nodeSettings,
                                 screen.err()::println));
-                FolderContent.delete(place);
+                DirectoryContent.delete(place);
             }
         } finally {
-            FolderContent.delete(work);
+            DirectoryContent.delete(work);
         }
         show(results);
         return 0;

@@ -55,7 +55,7 @@ final class CostRun {
     /// @param nodeSettings setting overrides for all nodes, by name
     /// @return the measurements by name, which ends in the unit; all servers have stopped by then
     static Map<String, Object> run(
-            Path folder,
+            Path directory,
             LoopbackPorts ports,
             long bytes,
             int partitions,
@@ -63,7 +63,7 @@ final class CostRun {
             Consumer<String> log)
             throws Exception {
         LocalCluster cluster =
-                LocalCluster.create(folder, LocalLayout.of(SERVERS, SERVERS, 1), ports);
+                LocalCluster.create(directory, LocalLayout.of(SERVERS, SERVERS, 1), ports);
         for (ServerProcess control : cluster.servers(Role.CONTROL_PLANE)) {
             control.change("automatic-split", "false");
             control.change("initial-partitions", Integer.toString(partitions));

@@ -20,7 +20,7 @@ public final class OpenLoop implements Load {
     private final Call call;
     private final long rate;
     private final Recording recording = new Recording();
-    private final Semaphore room;
+    private final Semaphore permits;
     private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
     private final Thread pacer;
 
@@ -35,7 +35,7 @@ public final class OpenLoop implements Load {
     private OpenLoop(Call call, long rate, int inFlightMax, SplittableGenerator random) {
         this.call = call;
         this.rate = rate;
-        this.room = new Semaphore(inFlightMax);
+        this.permits = new Semaphore(inFlightMax);
         this.pacer = Thread.ofPlatform().name("bench-pacer").unstarted(() -> pace(random));
     }
 
@@ -60,7 +60,7 @@ public final class OpenLoop implements Load {
             for (long now = System.nanoTime(); now < due; now = System.nanoTime()) {
                 LockSupport.parkNanos(due - now);
             }
-            room.acquireUninterruptibly();
+            permits.acquireUninterruptibly();
             dueInFlight.add(due);
             RandomGenerator own = random.split();
             calls.execute(() -> callOnce(own, due));
@@ -82,7 +82,7 @@ public final class OpenLoop implements Load {
             }
         } finally {
             dueInFlight.remove(due);
-            room.release();
+            permits.release();
         }
     }
 

@@ -26,16 +26,16 @@ public final class ChildProcess implements AutoCloseable {
         this.log = log;
     }
 
-    /// @param folder the working directory; the log file is next to it
+    /// @param directory the working directory; the log file is next to it
     public static ChildProcess start(
-            String name, Path folder, List<String> command, Map<String, String> environment) {
+            String name, Path directory, List<String> command, Map<String, String> environment) {
         try {
-            Files.createDirectories(folder);
-            Path log = folder.resolveSibling(name + ".log");
+            Files.createDirectories(directory);
+            Path log = directory.resolveSibling(name + ".log");
             ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment().putAll(environment);
             Process process =
-                    builder.directory(folder.toFile())
+                    builder.directory(directory.toFile())
                             .redirectInput(new File("/dev/null"))
                             .redirectErrorStream(true)
                             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))

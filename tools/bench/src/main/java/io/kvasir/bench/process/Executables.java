@@ -15,8 +15,8 @@ public final class Executables {
     ///
     /// @param debianPackage the package that provides the program
     /// @throws IllegalStateException if it is not found
-    public static Path find(String program, String debianPackage, Path... folders) {
-        return find(program, List.of(folders))
+    public static Path find(String program, String debianPackage, Path... directories) {
+        return find(program, List.of(directories))
                 .orElseThrow(() ->
                         new IllegalStateException(
                                 program
@@ -29,12 +29,12 @@ public final class Executables {
         return find(program, List.of());
     }
 
-    private static Optional<Path> find(String program, List<Path> folders) {
+    private static Optional<Path> find(String program, List<Path> directories) {
         String path = System.getenv().getOrDefault("PATH", "");
         return Stream.concat(
-                        folders.stream(),
+                        directories.stream(),
                         Stream.of(path.split(File.pathSeparator, -1)).map(Path::of))
-                .map(folder -> folder.resolve(program))
+                .map(directory -> directory.resolve(program))
                 .filter(Files::isExecutable)
                 .findFirst();
     }

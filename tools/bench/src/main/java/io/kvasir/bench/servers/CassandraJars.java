@@ -34,14 +34,14 @@ final class CassandraJars {
 
     /// @return the directory that holds the jars
     /// @throws IllegalStateException if Maven is missing or the download fails
-    static Path fetch(Path folder) throws IOException {
-        Files.createDirectories(folder);
-        Path project = folder.resolve("pom.xml");
-        Path jars = folder.resolve("lib");
+    static Path fetch(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        Path project = directory.resolve("pom.xml");
+        Path jars = directory.resolve("lib");
         Files.writeString(project, PROJECT.replace("{version}", VERSION));
         ChildProcess.start(
                         "cassandra-jars",
-                        folder,
+                        directory,
                         List.of(
                                 maven().toString(),
                                 "-B",

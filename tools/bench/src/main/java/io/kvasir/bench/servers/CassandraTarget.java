@@ -82,14 +82,17 @@ final class CassandraTarget implements Target {
     @Override
     public void start() throws Exception {
         Path java = java();
-        Path home = site.folder().resolve(name());
+        Path home = site.directory().resolve(name());
         Path jars = CassandraJars.fetch(home.resolve("jars"));
         for (int i = 0; i < NODES; i++) {
-            Path folder = home.resolve("node-" + (i + 1));
-            writeSettings(folder, i);
+            Path directory = home.resolve("node-" + (i + 1));
+            writeSettings(directory, i);
             ChildProcess node =
                     ChildProcess.start(
-                            "cassandra-" + (i + 1), folder, command(java, jars, folder), Map.of());
+                            "cassandra-" + (i + 1),
+                            directory,
+                            command(java, jars, directory),
+                            Map.of());
             nodes.add(node);
             // Start sequentially: nodes that join at the same time interfere with each other.
             Readiness.awaitConnection(this, READY_TIMEOUT, node::checkRunning);
@@ -127,11 +130,11 @@ final class CassandraTarget implements Target {
         return "127.0.0." + (2 + node);
     }
 
-    private void writeSettings(Path folder, int node) throws IOException {
-        Files.createDirectories(folder);
-        Files.writeString(folder.resolve("logback.xml"), LOGGING);
+    private void writeSettings(Path directory, int node) throws IOException {
+        Files.createDirectories(directory);
+        Files.writeString(directory.resolve("logback.xml"), LOGGING);
         Files.writeString(
-                folder.resolve("cassandra.yaml"),
+                directory.resolve("cassandra.yaml"),
                 """
                 cluster_name: bench
                 num_tokens: 16
@@ -156,10 +159,10 @@ final class CassandraTarget implements Target {
                 auto_bootstrap: false
                 batch_size_warn_threshold: 50KiB
                 """
-                        .formatted(host(node), peerPort, clientPort, host(0), folder));
+                        .formatted(host(node), peerPort, clientPort, host(0), directory));
     }
 
-    private static List<String> command(Path java, Path jars, Path folder) {
+    private static List<String> command(Path java, Path jars, Path directory) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -173,12 +176,12 @@ final class CassandraTarget implements Target {
                                 "-XX:G1HeapRegionSize=16m",
                                 "-XX:MaxGCPauseMillis=300",
                                 "-Dio.netty.tryReflectionSetAccessible=true",
-                                "-Dlogback.configurationFile=" + folder.resolve("logback.xml"),
+                                "-Dlogback.configurationFile=" + directory.resolve("logback.xml"),
                                 "-Djdk.attach.allowAttachSelf=true",
-                                "-Djava.io.tmpdir=" + folder,
-                                "-Dcassandra.config=file://" + folder.resolve("cassandra.yaml"),
-                                "-Dcassandra.storagedir=" + folder,
-                                "-Dcassandra.logdir=" + folder,
+                                "-Djava.io.tmpdir=" + directory,
+                                "-Dcassandra.config=file://" + directory.resolve("cassandra.yaml"),
+                                "-Dcassandra.storagedir=" + directory,
+                                "-Dcassandra.logdir=" + directory,
                                 "-Dcassandra-foreground=yes",
                                 "-Dcassandra.ring_delay_ms=2000",
                                 "-Dcassandra.skip_wait_for_gossip_to_settle=0"));

@@ -32,7 +32,7 @@ final class EchoTarget implements Target {
     @Override
     public void start() throws Exception {
         ChildProcess started =
-                ChildProcess.start(name(), site.folder().resolve(name()), command(), Map.of());
+                ChildProcess.start(name(), site.directory().resolve(name()), command(), Map.of());
         server = started;
         Readiness.await(this, READY_TIMEOUT, started::checkRunning);
     }

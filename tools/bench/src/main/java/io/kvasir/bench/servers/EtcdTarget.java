@@ -46,13 +46,13 @@ final class EtcdTarget implements Target {
         }
         for (int i = 0; i < MEMBERS; i++) {
             String endpoint = HOST + ":" + site.ports().next();
-            Path folder = site.folder().resolve(member(i));
+            Path directory = site.directory().resolve(member(i));
             endpoints.add(endpoint);
             members.add(
                     ChildProcess.start(
                             member(i),
-                            folder,
-                            command(etcd, i, folder, endpoint, peers.get(i), cluster.toString()),
+                            directory,
+                            command(etcd, i, directory, endpoint, peers.get(i), cluster.toString()),
                             Map.of()));
         }
         Readiness.await(this, READY_TIMEOUT, this::checkRunning);
@@ -64,11 +64,11 @@ final class EtcdTarget implements Target {
     }
 
     private static List<String> command(
-            Path etcd, int i, Path folder, String endpoint, String peer, String cluster) {
+            Path etcd, int i, Path directory, String endpoint, String peer, String cluster) {
         return List.of(
                 etcd.toString(),
                 "--name=" + member(i),
-                "--data-dir=" + folder.resolve("data"),
+                "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=http://" + endpoint,
                 "--advertise-client-urls=http://" + endpoint,
                 "--listen-peer-urls=" + peer,

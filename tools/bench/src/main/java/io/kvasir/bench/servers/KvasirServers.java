@@ -27,7 +27,7 @@ public final class KvasirServers {
     /// Allows for class loading during the first call, in both the servers and the client.
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Path folder;
+    private final Path directory;
     private final LoopbackPorts ports;
     private final Variant variant;
     private @Nullable LocalCluster cluster;
@@ -35,8 +35,8 @@ public final class KvasirServers {
     /// Shared by the router and direct clients; null without TLS.
     private @Nullable IssuedCertificate routerFiles;
 
-    public KvasirServers(Path folder, LoopbackPorts ports, Variant variant) {
-        this.folder = folder;
+    public KvasirServers(Path directory, LoopbackPorts ports, Variant variant) {
+        this.directory = directory;
         this.ports = ports;
         this.variant = variant;
     }
@@ -52,7 +52,7 @@ public final class KvasirServers {
     /// @param controlSettings further settings of the control planes
     public void start(Map<String, String> controlSettings) {
         if (cluster == null) {
-            cluster = LocalCluster.create(folder, LocalLayout.of(SERVERS, SERVERS, 1), ports);
+            cluster = LocalCluster.create(directory, LocalLayout.of(SERVERS, SERVERS, 1), ports);
             for (ServerProcess control : cluster.servers(Role.CONTROL_PLANE)) {
                 // Otherwise all partitions would split under the benchmark's load.
                 control.change("automatic-split", "false");
@@ -80,7 +80,7 @@ public final class KvasirServers {
     }
 
     private void requireTls() {
-        CertificateAuthority authority = CertificateAuthority.create(folder.resolve("tls"));
+        CertificateAuthority authority = CertificateAuthority.create(directory.resolve("tls"));
         IssuedCertificate member =
                 authority.issue("member", "member", CertificateAuthority.LOOPBACK);
         IssuedCertificate router =

@@ -64,13 +64,13 @@ final class MongoDbTarget implements Target {
 
     private void startMember(Path mongod, String name) throws IOException {
         int port = site.ports().next();
-        Path folder = site.folder().resolve(name);
-        Path data = Files.createDirectories(folder.resolve("data"));
+        Path directory = site.directory().resolve(name);
+        Path data = Files.createDirectories(directory.resolve("data"));
         addresses.add(HOST + ":" + port);
         members.add(
                 ChildProcess.start(
                         name,
-                        folder,
+                        directory,
                         List.of(
                                 mongod.toString(),
                                 "--replSet=" + REPLICA_SET,

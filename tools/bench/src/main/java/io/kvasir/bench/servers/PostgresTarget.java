@@ -43,7 +43,7 @@ final class PostgresTarget implements Target {
 
     @Override
     public void start() throws Exception {
-        Path home = site.folder().resolve(name());
+        Path home = site.directory().resolve(name());
         Files.createDirectories(home);
         if (isRoot()) {
             run("chown", home, List.of("chown", "-R", "postgres", home.toString()));
@@ -148,8 +148,8 @@ final class PostgresTarget implements Target {
         }
     }
 
-    private static void run(String name, Path folder, List<String> command) {
-        ChildProcess.start(name, folder, command, Map.of()).awaitSuccess(SETUP_TIMEOUT);
+    private static void run(String name, Path directory, List<String> command) {
+        ChildProcess.start(name, directory, command, Map.of()).awaitSuccess(SETUP_TIMEOUT);
     }
 
     private void awaitConnection(int port) throws InterruptedException {

@@ -14,7 +14,7 @@ public final class Readiness {
 
     /// Consecutive successes required: after a pause, one request may succeed before the members
     /// notice that they were paused.
-    private static final int ANSWERS = 20;
+    private static final int RESPONSES = 20;
 
     private Readiness() {}
 
@@ -28,7 +28,7 @@ public final class Readiness {
                 check,
                 store -> {
                     store.prepare();
-                    for (int i = 0; i < ANSWERS; i++) {
+                    for (int i = 0; i < RESPONSES; i++) {
                         probe(store);
                     }
                 });

@@ -39,8 +39,8 @@ public final class Targets {
     }
 
     private static KvasirServers cluster(Site site, Variant variant) {
-        Path folder = site.folder().resolve(variant.of("kvasir"));
-        return new KvasirServers(folder, site.ports(), variant);
+        Path directory = site.directory().resolve(variant.of("kvasir"));
+        return new KvasirServers(directory, site.ports(), variant);
     }
 
     /// @throws IllegalArgumentException if a name is unknown; the message lists the valid names

@@ -114,7 +114,7 @@ public final class CassandraStore implements Store {
         boolean counted = false;
         while (!counted) {
             List<byte[]> now = CqlMessages.firstRow(execute(COUNT_NOW, SERIAL, counter));
-            byte[] answer =
+            byte[] response =
                     now.isEmpty()
                             ? execute(COUNT_FIRST, QUORUM, counter)
                             : execute(
@@ -123,7 +123,7 @@ public final class CassandraStore implements Store {
                                     bigint(ByteBuffer.wrap(now.getFirst()).getLong() + 1),
                                     counter,
                                     now.getFirst());
-            counted = CqlMessages.firstRow(answer).getFirst()[0] == 1;
+            counted = CqlMessages.firstRow(response).getFirst()[0] == 1;
         }
     }
 

@@ -82,7 +82,7 @@ final class CqlConnection implements AutoCloseable {
     /// @throws IllegalStateException if the server reports an error
     byte[] call(int opcode, Body body) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        CompletableFuture<byte[]> response = new CompletableFuture<>();
         int stream;
         try {
             body.writeTo(new DataOutputStream(bytes));
@@ -93,7 +93,7 @@ final class CqlConnection implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         }
-        waiting.put(stream, answer);
+        waiting.put(stream, response);
         writing.lock();
         try {
             out.writeByte(REQUEST_VERSION);
@@ -110,12 +110,12 @@ final class CqlConnection implements AutoCloseable {
         } finally {
             writing.unlock();
         }
-        return await(answer);
+        return await(response);
     }
 
-    private static byte[] await(CompletableFuture<byte[]> answer) {
+    private static byte[] await(CompletableFuture<byte[]> response) {
         try {
-            return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new IllegalStateException(String.valueOf(e.getMessage()), e);
         } catch (TimeoutException e) {
@@ -133,21 +133,21 @@ final class CqlConnection implements AutoCloseable {
                 int stream = in.readShort();
                 int opcode = in.readUnsignedByte();
                 byte[] body = in.readNBytes(in.readInt());
-                CompletableFuture<byte[]> answer = waiting.remove(stream);
-                if (answer == null) {
+                CompletableFuture<byte[]> response = waiting.remove(stream);
+                if (response == null) {
                     continue;
                 }
                 // A stream whose caller gave up is not reused, because its response may still
                 // arrive.
                 streams.add(stream);
                 if (opcode == ERROR) {
-                    answer.completeExceptionally(new IOException(CqlMessages.error(body)));
+                    response.completeExceptionally(new IOException(CqlMessages.error(body)));
                 } else {
-                    answer.complete(body);
+                    response.complete(body);
                 }
             }
         } catch (IOException ended) {
-            waiting.values().forEach(answer -> answer.completeExceptionally(ended));
+            waiting.values().forEach(response -> response.completeExceptionally(ended));
         }
     }
 

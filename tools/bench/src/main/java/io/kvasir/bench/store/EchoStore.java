@@ -29,20 +29,20 @@ public final class EchoStore implements Store {
                     .build();
 
     private final ManagedChannel channel;
-    private final Int32Value answerBytes;
+    private final Int32Value responseBytes;
 
-    private EchoStore(ManagedChannel channel, Int32Value answerBytes) {
+    private EchoStore(ManagedChannel channel, Int32Value responseBytes) {
         this.channel = channel;
-        this.answerBytes = answerBytes;
+        this.responseBytes = responseBytes;
     }
 
-    public static EchoStore connect(String endpoint, int answerBytes) {
+    public static EchoStore connect(String endpoint, int responseBytes) {
         return new EchoStore(
                 NettyChannelBuilder.forTarget("dns:///" + endpoint)
                         .usePlaintext()
                         .directExecutor()
                         .build(),
-                Int32Value.of(answerBytes));
+                Int32Value.of(responseBytes));
     }
 
     /// Returns the server-side service.
@@ -52,11 +52,11 @@ public final class EchoStore implements Store {
                         .addMethod(
                                 ECHO,
                                 ServerCalls.asyncUnaryCall((request, reply) -> {
-                                    byte[] answer = new byte[request.getValue()];
+                                    byte[] response = new byte[request.getValue()];
                                     reply.onNext(
                                             BytesValue.of(
                                                     com.google.protobuf.UnsafeByteOperations
-                                                            .unsafeWrap(answer)));
+                                                            .unsafeWrap(response)));
                                     reply.onCompleted();
                                 }))
                         .build();
@@ -79,7 +79,7 @@ public final class EchoStore implements Store {
                     channel,
                     ECHO,
                     CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS),
-                    answerBytes);
+                    responseBytes);
         }
     }
 

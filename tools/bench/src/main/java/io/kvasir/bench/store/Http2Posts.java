@@ -49,7 +49,7 @@ final class Http2Posts implements HttpPosts {
     private final Channel connection;
 
     /// Pending requests by stream id. Only the connection's thread uses this and the next fields.
-    private final Map<Integer, CompletableFuture<Reply>> asked = new HashMap<>();
+    private final Map<Integer, CompletableFuture<Reply>> requested = new HashMap<>();
 
     private int streams;
     private boolean flushes;
@@ -103,7 +103,7 @@ final class Http2Posts implements HttpPosts {
         @Override
         protected void channelRead0(ChannelHandlerContext on, FullHttpResponse reply) {
             CompletableFuture<Reply> caller =
-                    asked.remove(reply.headers().getInt(ExtensionHeaderNames.STREAM_ID.text()));
+                    requested.remove(reply.headers().getInt(ExtensionHeaderNames.STREAM_ID.text()));
             if (caller != null) {
                 caller.complete(
                         new Reply(
@@ -114,15 +114,15 @@ final class Http2Posts implements HttpPosts {
 
         @Override
         public void userEventTriggered(ChannelHandlerContext on, Object event) {
-            if (event instanceof IdleStateEvent && !asked.isEmpty()) {
+            if (event instanceof IdleStateEvent && !requested.isEmpty()) {
                 var _ = on.close();
             }
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext on) {
-            asked.values().forEach(caller -> caller.completeExceptionally(closed()));
-            asked.clear();
+            requested.values().forEach(caller -> caller.completeExceptionally(closed()));
+            requested.clear();
         }
     }
 
@@ -157,12 +157,12 @@ final class Http2Posts implements HttpPosts {
     private void write(FullHttpRequest request, CompletableFuture<Reply> reply) {
         int stream = 2 * streams++ + 1;
         request.headers().setInt(ExtensionHeaderNames.STREAM_ID.text(), stream);
-        asked.put(stream, reply);
+        requested.put(stream, reply);
         connection
                 .write(request)
                 .addListener(written -> {
                     if (!written.isSuccess()) {
-                        asked.remove(stream);
+                        requested.remove(stream);
                         reply.completeExceptionally(written.cause());
                     }
                 });

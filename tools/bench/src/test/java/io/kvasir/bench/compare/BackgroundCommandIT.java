@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BackgroundCommandIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final CommandRun command = new CommandRun();
 
@@ -27,7 +27,7 @@ class BackgroundCommandIT {
                         "--items=1000",
                         "--rate=50",
                         "--seconds=1",
-                        "--dir=" + folder,
+                        "--dir=" + directory,
                         "--json");
 
         assertThat(status).as(command.errors()).isZero();
@@ -35,7 +35,7 @@ class BackgroundCommandIT {
         assertThat(result).containsEntry("items", "1000");
         assertThat(Integer.parseInt(result.get(rate))).isPositive();
         assertThat(Double.parseDouble(result.get("p50_ms_meanwhile"))).isPositive();
-        assertThat(folder.resolve("kvasir-" + work)).doesNotExist();
+        assertThat(directory.resolve("kvasir-" + work)).doesNotExist();
     }
 
     @Test

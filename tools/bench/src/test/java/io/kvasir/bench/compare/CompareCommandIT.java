@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("soak")
 class CompareCommandIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final CommandRun command = new CommandRun();
 
@@ -31,7 +31,7 @@ class CompareCommandIT {
                         "kvasir-dynamodb-http2");
         List<String> targets = new ArrayList<>(kvasirTargets);
         targets.add("kvasir-direct@two");
-        Path picture = folder.resolve("picture.svg");
+        Path picture = directory.resolve("picture.svg");
 
         int status =
                 command.run(
@@ -49,7 +49,7 @@ class CompareCommandIT {
                         // fail.
                         "--items=1000",
                         "--partitions=2",
-                        "--dir=" + folder,
+                        "--dir=" + directory,
                         "--picture=" + picture,
                         "--json");
 
@@ -72,7 +72,7 @@ class CompareCommandIT {
                         "kvasir-dynamodb has 2 partitions",
                         "kvasir-direct@two has 2 partitions");
         assertThat(Files.readString(picture)).startsWith("<svg").contains("kvasir-router");
-        assertThat(folder.resolve("kvasir-bench")).doesNotExist();
+        assertThat(directory.resolve("kvasir-bench")).doesNotExist();
     }
 
     @Test
@@ -116,7 +116,7 @@ class CompareCommandIT {
                         "compare",
                         "--targets=kvasir-direct@two",
                         "--variant=two=item-cache=much",
-                        "--dir=" + folder);
+                        "--dir=" + directory);
         assertThat(status).isNotZero();
         assertThat(command.errors()).contains("item-cache");
     }

@@ -33,7 +33,7 @@ class ComparisonIT {
     private static final Duration TURN = Duration.ofMillis(50);
     private static final long CALL_NANOS = 1_000_000;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<Server> servers = new ArrayList<>();
 
@@ -51,7 +51,7 @@ class ComparisonIT {
             if (process == null) {
                 process =
                         ChildProcess.start(
-                                name, folder.resolve(name), List.of("sleep", "600"), Map.of());
+                                name, directory.resolve(name), List.of("sleep", "600"), Map.of());
             }
         }
 
@@ -104,7 +104,7 @@ class ComparisonIT {
         @Override
         public Store connect() {
             await().until(() -> all.stream().allMatch(each -> each == server ^ each.standsStill()));
-            return new Answers();
+            return new Responses();
         }
 
         @Override
@@ -127,7 +127,7 @@ class ComparisonIT {
 
         @Override
         public Store connect() {
-            return new Answers() {
+            return new Responses() {
                 @Override
                 public void perform(Operation operation) {
                     if (operation instanceof Operation.PutAll) {
@@ -147,7 +147,7 @@ class ComparisonIT {
         }
     }
 
-    private static class Answers implements Store {
+    private static class Responses implements Store {
         @Override
         public String whyNot(Workload workload) {
             return "";

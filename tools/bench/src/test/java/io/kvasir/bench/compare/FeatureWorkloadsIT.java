@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("soak")
 class FeatureWorkloadsIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final CommandRun command = new CommandRun();
 
@@ -27,7 +27,7 @@ class FeatureWorkloadsIT {
                         .filter(Workload::needsFeatures)
                         .map(Workload::word)
                         .toList();
-        try (RunningCluster cluster = RunningCluster.startNew(folder);
+        try (RunningCluster cluster = RunningCluster.startNew(directory);
                 KvasirClient client =
                         KvasirClient.builder().endpoints(List.of(cluster.endpoint())).build()) {
             int status =

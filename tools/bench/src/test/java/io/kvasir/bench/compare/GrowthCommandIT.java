@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("soak")
 class GrowthCommandIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final CommandRun command = new CommandRun();
 
@@ -30,8 +30,8 @@ class GrowthCommandIT {
                         "--warm-up=1",
                         "--concurrency=8",
                         "--at-rest",
-                        "--picture=" + folder.resolve("steps.svg"),
-                        "--dir=" + folder,
+                        "--picture=" + directory.resolve("steps.svg"),
+                        "--dir=" + directory,
                         "--json");
 
         assertThat(status).as(command.errors()).isZero();
@@ -49,15 +49,15 @@ class GrowthCommandIT {
                         "1000 items, 3 partitions: write, 0 errors");
         assertThat(command.errors().lines().filter(line -> line.startsWith("compacted after")))
                 .hasSize(3);
-        assertThat(folder.resolve("steps.svg")).content().contains(">500<", ">1,000<");
-        assertThat(folder.resolve("kvasir-growth")).doesNotExist();
+        assertThat(directory.resolve("steps.svg")).content().contains(">500<", ">1,000<");
+        assertThat(directory.resolve("kvasir-growth")).doesNotExist();
     }
 
     @Test
     void rejectsNonIncreasingStepsAndOtherStores() {
         assertThat(command.run("bench", "growth", "--then-items=10000")).isEqualTo(2);
         assertThat(command.errors()).contains("then-items").contains("10000");
-        Path none = folder.resolve("none");
+        Path none = directory.resolve("none");
         assertThat(command.run("bench", "growth", "--target=etcd", "--dir=" + none)).isEqualTo(2);
         assertThat(command.errors()).contains("etcd");
         assertThat(none).doesNotExist();
@@ -65,7 +65,11 @@ class GrowthCommandIT {
 
     @Test
     void rejectsPictureInMissingDirectory() {
-        assertThat(command.run("bench", "growth", "--picture=" + folder.resolve("none/steps.svg")))
+        assertThat(
+                        command.run(
+                                "bench",
+                                "growth",
+                                "--picture=" + directory.resolve("none/steps.svg")))
                 .isEqualTo(2);
         assertThat(command.errors()).contains("its directory must exist");
     }

@@ -10,21 +10,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HotKeyCommandIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final CommandRun command = new CommandRun();
 
     @Test
     @Tag("soak")
     void measuresHotAndSpreadReads() throws IOException {
-        int status = command.run("bench", "hot-key", "--seconds=1", "--dir=" + folder, "--json");
+        int status = command.run("bench", "hot-key", "--seconds=1", "--dir=" + directory, "--json");
 
         assertThat(status).as(command.errors()).isZero();
         Map<String, String> result = command.results().getFirst();
         assertThat(Double.parseDouble(result.get("errors"))).isZero();
         assertThat(Double.parseDouble(result.get("hot_reads_per_second"))).isPositive();
         assertThat(result).containsKeys("spread_node_cpu_us_per_read", "hot_node_cpu_ratio");
-        assertThat(folder.resolve("kvasir-hot-key")).doesNotExist();
+        assertThat(directory.resolve("kvasir-hot-key")).doesNotExist();
     }
 
     @Test

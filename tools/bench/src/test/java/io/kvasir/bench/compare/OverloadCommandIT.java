@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OverloadCommandIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final CommandRun command = new CommandRun();
 
@@ -23,7 +23,7 @@ class OverloadCommandIT {
                         "overload",
                         "--seconds=4",
                         "--warm-up=15",
-                        "--dir=" + folder,
+                        "--dir=" + directory,
                         "--json");
 
         assertThat(status).as(command.errors()).isZero();
@@ -31,7 +31,7 @@ class OverloadCommandIT {
         assertThat(Double.parseDouble(result.get("quiet_errors"))).isZero();
         assertThat(Double.parseDouble(result.get("sent_per_second"))).isPositive();
         assertThat(result).containsKeys("quiet_p99_overload_ratio", "goodput_ratio");
-        assertThat(folder.resolve("kvasir-overload")).doesNotExist();
+        assertThat(directory.resolve("kvasir-overload")).doesNotExist();
     }
 
     @Test

@@ -83,7 +83,7 @@ class ReportTest {
         Result result = result("kvasir", Workload.WRITE, 0, 10);
 
         String svg =
-                Picture.ofGrowth(
+                SvgChart.ofGrowth(
                         List.of(
                                 new Growth.Step(10, 1, result),
                                 new Growth.Step(100, 1, result),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ServerCpuIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void parsesProcessNameContainingSeparators() {
@@ -43,7 +43,7 @@ class ServerCpuIT {
         ChildProcess busy =
                 ChildProcess.start(
                         "busy",
-                        folder.resolve("busy"),
+                        directory.resolve("busy"),
                         List.of("sh", "-c", "while :; do :; done"),
                         Map.of());
         List<Long> pids = List.of(busy.pid());

@@ -35,7 +35,7 @@ class MongoDbTargetIT {
     private static final Dataset DATA = new Dataset(100, 64, 2, 10);
     private static final int CALLERS = 8;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private MongoDbTarget target;
 
@@ -44,7 +44,7 @@ class MongoDbTargetIT {
         assumeThat(Executables.find("mongod")).as("mongod on the PATH").isPresent();
         target =
                 new MongoDbTarget(
-                        new Site(folder, new LoopbackPorts(new SecureRandom()), false, 64));
+                        new Site(directory, new LoopbackPorts(new SecureRandom()), false, 64));
         target.start();
     }
 

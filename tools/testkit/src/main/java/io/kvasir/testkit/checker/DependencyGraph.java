@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// time, and each timestamp points to later timestamps and to the transactions invoked after it.
 final class DependencyGraph {
     private sealed interface Node {
-        record Took(ListTransaction transaction) implements Node {}
+        record Committed(ListTransaction transaction) implements Node {}
 
         record Moment(long number) implements Node {}
     }
@@ -38,7 +38,7 @@ final class DependencyGraph {
 
     DependencyGraph(ListOrders orders) {
         List<ListTransaction> effective = orders.effective();
-        effective.forEach(transaction -> graph.addVertex(new Node.Took(transaction)));
+        effective.forEach(transaction -> graph.addVertex(new Node.Committed(transaction)));
         addRealTime(effective);
         orders.longest().forEach((key, values) -> addAppends(orders, key, values));
         effective.forEach(transaction -> addReads(orders, transaction));
@@ -112,7 +112,7 @@ final class DependencyGraph {
 
     private void add(ListTransaction from, ListTransaction to, String reason) {
         if (!from.equals(to)) {
-            connect(new Node.Took(from), new Node.Took(to), reason);
+            connect(new Node.Committed(from), new Node.Committed(to), reason);
         }
     }
 
@@ -138,14 +138,17 @@ final class DependencyGraph {
         for (ListTransaction transaction : invoked) {
             while (next < completed.size()
                     && completed.get(next).completedNanos() < transaction.invokedNanos()) {
-                connect(new Node.Took(completed.get(next)), new Node.Moment(next), "real time");
+                connect(
+                        new Node.Committed(completed.get(next)),
+                        new Node.Moment(next),
+                        "real time");
                 if (next > 0) {
                     connect(new Node.Moment(next - 1), new Node.Moment(next), "real time");
                 }
                 next++;
             }
             if (next > 0) {
-                connect(new Node.Moment(next - 1), new Node.Took(transaction), "real time");
+                connect(new Node.Moment(next - 1), new Node.Committed(transaction), "real time");
             }
         }
     }
@@ -160,7 +163,7 @@ final class DependencyGraph {
             }
             int starts = 0;
             for (Node start : component) {
-                if (start instanceof Node.Took && starts++ < CYCLE_STARTS_MAX) {
+                if (start instanceof Node.Committed && starts++ < CYCLE_STARTS_MAX) {
                     List<Node> cycle = cycleThrough(start, component);
                     if (shortest.isEmpty() || cycle.size() < shortest.size()) {
                         shortest = cycle;
@@ -211,15 +214,15 @@ final class DependencyGraph {
         List<Dependency> dependencies = new ArrayList<>();
         int size = cycle.size();
         for (int i = 0; i < size; i++) {
-            if (!(cycle.get(i) instanceof Node.Took(ListTransaction from))) {
+            if (!(cycle.get(i) instanceof Node.Committed(ListTransaction from))) {
                 continue;
             }
             String reason = reason(cycle.get(i), cycle.get((i + 1) % size));
             int next = i + 1;
-            while (!(cycle.get(next % size) instanceof Node.Took)) {
+            while (!(cycle.get(next % size) instanceof Node.Committed)) {
                 next++;
             }
-            if (cycle.get(next % size) instanceof Node.Took(ListTransaction to)) {
+            if (cycle.get(next % size) instanceof Node.Committed(ListTransaction to)) {
                 dependencies.add(new Dependency(from, to, reason));
             }
         }

@@ -26,7 +26,7 @@ public final class ItemModel implements SequentialModel<ItemModel.State> {
         }
     }
 
-    private enum Truth {
+    private enum Certainty {
         YES,
         NO,
         MAYBE
@@ -77,30 +77,30 @@ public final class ItemModel implements SequentialModel<ItemModel.State> {
 
     private static @Nullable State conditional(
             State state, Expectation expected, Result result, @Nullable State written) {
-        Truth truth = holds(state, expected);
+        Certainty truth = holds(state, expected);
         return switch (result) {
-            case Result.ConditionFailed _ -> truth == Truth.YES ? null : state;
+            case Result.ConditionFailed _ -> truth == Certainty.YES ? null : state;
             // If the condition may hold, assume that the write took effect. The search covers the
             // other case by never placing the operation.
-            case Result.Unknown _ -> truth == Truth.NO ? state : written;
-            default -> truth == Truth.NO ? null : written;
+            case Result.Unknown _ -> truth == Certainty.NO ? state : written;
+            default -> truth == Certainty.NO ? null : written;
         };
     }
 
-    private static Truth holds(State state, Expectation expected) {
+    private static Certainty holds(State state, Expectation expected) {
         return switch (expected) {
-            case Expectation.Absent _ -> state.value == null ? Truth.YES : Truth.NO;
-            case Expectation.Present _ -> state.value != null ? Truth.YES : Truth.NO;
+            case Expectation.Absent _ -> state.value == null ? Certainty.YES : Certainty.NO;
+            case Expectation.Present _ -> state.value != null ? Certainty.YES : Certainty.NO;
             case Expectation.Value(String value) ->
-                    value.equals(state.value) ? Truth.YES : Truth.NO;
+                    value.equals(state.value) ? Certainty.YES : Certainty.NO;
             case Expectation.Version(long version) -> {
                 if (state.value == null) {
-                    yield Truth.NO;
+                    yield Certainty.NO;
                 }
                 if (state.version == 0) {
-                    yield Truth.MAYBE;
+                    yield Certainty.MAYBE;
                 }
-                yield state.version == version ? Truth.YES : Truth.NO;
+                yield state.version == version ? Certainty.YES : Certainty.NO;
             }
         };
     }

@@ -46,13 +46,13 @@ final class KeySearch<S> {
         record NotFound<S>(Operation at, List<Operation> window, List<S> before)
                 implements Outcome<S> {}
 
-        record GaveUp<S>(String reason) implements Outcome<S> {}
+        record Inconclusive<S>(String reason) implements Outcome<S> {}
     }
 
-    private static final class TooMuch extends Exception {
+    private static final class BudgetExceeded extends Exception {
         private static final long serialVersionUID = 1;
 
-        TooMuch(String reason) {
+        BudgetExceeded(String reason) {
             super(reason, null, false, false);
         }
     }
@@ -85,8 +85,8 @@ final class KeySearch<S> {
             return failed == null
                     ? new Outcome.Found<>()
                     : new Outcome.NotFound<>(failed, window, before);
-        } catch (TooMuch e) {
-            return new Outcome.GaveUp<>(String.valueOf(e.getMessage()));
+        } catch (BudgetExceeded e) {
+            return new Outcome.Inconclusive<>(String.valueOf(e.getMessage()));
         }
     }
 
@@ -98,10 +98,10 @@ final class KeySearch<S> {
         }
     }
 
-    private Open invoke(Operation operation) throws TooMuch {
+    private Open invoke(Operation operation) throws BudgetExceeded {
         int slot = Long.numberOfTrailingZeros(~occupied);
         if (slot == OPEN_MAX) {
-            throw new TooMuch("more than " + OPEN_MAX + " operations are open at once");
+            throw new BudgetExceeded("more than " + OPEN_MAX + " operations are open at once");
         }
         open[slot] = operation;
         long bit = 1L << slot;
@@ -126,7 +126,7 @@ final class KeySearch<S> {
     /// Processes the completions before `untilNanos`. Returns the first operation that no
     /// configuration explains, or null.
     private @Nullable Operation complete(PriorityQueue<Open> completions, long untilNanos)
-            throws TooMuch {
+            throws BudgetExceeded {
         while (!completions.isEmpty()
                 && completions.peek().operation().completedNanos() < untilNanos) {
             Open done = completions.remove();
@@ -147,7 +147,7 @@ final class KeySearch<S> {
     /// Extends the configurations in every possible way until the slot's operation has taken
     /// effect, then clears its bit. Configurations with fewer unknown operations come first, so
     /// that they prune the others.
-    private Frontier<S> placed(int slot) throws TooMuch {
+    private Frontier<S> placed(int slot) throws BudgetExceeded {
         Frontier<S> survivors = new Frontier<>();
         Frontier<S> seen = new Frontier<>();
         ArrayDeque<Branch<S>> toExtend = new ArrayDeque<>();
@@ -178,7 +178,7 @@ final class KeySearch<S> {
                 }
             }
             if (seen.size() > configurationsMax) {
-                throw new TooMuch("more than " + configurationsMax + " configurations");
+                throw new BudgetExceeded("more than " + configurationsMax + " configurations");
             }
         }
         return survivors;
@@ -188,9 +188,10 @@ final class KeySearch<S> {
     ///   outcome, which a following blind operation would make redundant
     private record Branch<S>(Configuration<S> tip, boolean unseen) {}
 
-    private @Nullable Configuration<S> extended(Configuration<S> from, int slot) throws TooMuch {
+    private @Nullable Configuration<S> extended(Configuration<S> from, int slot)
+            throws BudgetExceeded {
         if (++steps > stepsMax) {
-            throw new TooMuch("more than " + stepsMax + " steps");
+            throw new BudgetExceeded("more than " + stepsMax + " steps");
         }
         Operation operation = open[slot];
         @Nullable S next = operation == null ? null : model.after(from.state(), operation);

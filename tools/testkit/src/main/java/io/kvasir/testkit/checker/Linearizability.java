@@ -46,7 +46,7 @@ public final class Linearizability implements Checker {
                 case KeySearch.Outcome.NotFound<ItemModel.State> found -> {
                     return violation(key.getKey(), found);
                 }
-                case KeySearch.Outcome.GaveUp<ItemModel.State>(String reason) ->
+                case KeySearch.Outcome.Inconclusive<ItemModel.State>(String reason) ->
                         undecided.add(
                                 "key %s with %d operations: %s"
                                         .formatted(key.getKey(), operations.size(), reason));

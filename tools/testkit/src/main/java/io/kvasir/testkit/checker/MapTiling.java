@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class MapTiling implements Checker {
     private record Version(PartitionId partition, Epoch epoch) {}
 
-    private record Shown(String source, PartitionId partition) {}
+    private record Observation(String source, PartitionId partition) {}
 
     @Override
     public String name() {
@@ -39,7 +39,7 @@ public final class MapTiling implements Checker {
                         .sorted(Comparator.comparingLong(MapObservation::atNanos))
                         .toList();
         Map<Version, KeyRange> ranges = new HashMap<>();
-        Map<Shown, Map<Epoch, Set<KeyRange>>> shown = new HashMap<>();
+        Map<Observation, Map<Epoch, Set<KeyRange>>> shown = new HashMap<>();
         for (MapObservation observation : observations) {
             Optional<String> broken =
                     gapOrOverlap(observation)
@@ -96,11 +96,11 @@ public final class MapTiling implements Checker {
     }
 
     private static Optional<String> fallenEpoch(
-            MapObservation observation, Map<Shown, Map<Epoch, Set<KeyRange>>> shown) {
+            MapObservation observation, Map<Observation, Map<Epoch, Set<KeyRange>>> shown) {
         for (Tile tile : observation.tiles()) {
             Map<Epoch, Set<KeyRange>> before =
                     shown.computeIfAbsent(
-                            new Shown(observation.source(), tile.partition()),
+                            new Observation(observation.source(), tile.partition()),
                             _ -> new HashMap<>());
             for (Map.Entry<Epoch, Set<KeyRange>> each : before.entrySet()) {
                 if (each.getKey().compareTo(tile.epoch()) > 0

@@ -48,7 +48,7 @@ public final class FakeControlPlane implements AutoCloseable {
     private final AtomicInteger watched = new AtomicInteger();
     private volatile Level build = Level.OF_BUILD;
     private volatile @Nullable String leaderElsewhere;
-    private final AtomicReference<@Nullable ErrorCode> refusal = new AtomicReference<>();
+    private final AtomicReference<@Nullable ErrorCode> rejection = new AtomicReference<>();
     private volatile MapUpdate current;
 
     public FakeControlPlane(MapUpdate first) {
@@ -87,8 +87,8 @@ public final class FakeControlPlane implements AutoCloseable {
     }
 
     /// Fails the next `describeTable` request with `code`.
-    public void refuseOnce(ErrorCode code) {
-        refusal.set(code);
+    public void rejectOnce(ErrorCode code) {
+        rejection.set(code);
     }
 
     /// Returns the number of requests to describe a table.
@@ -148,22 +148,22 @@ public final class FakeControlPlane implements AutoCloseable {
                             Table.State.ACTIVE,
                             Instant.EPOCH);
             put(table);
-            answer(table, observer);
+            respond(table, observer);
         }
 
         @Override
         public void deleteTable(
                 DeleteTableRequest request, StreamObserver<TableResponse> observer) {
-            answer(tables.remove(request.getTable()), observer);
+            respond(tables.remove(request.getTable()), observer);
         }
 
         @Override
         public void describeTable(
                 DescribeTableRequest request, StreamObserver<TableResponse> observer) {
             describes.incrementAndGet();
-            @Nullable ErrorCode refused = refusal.getAndSet(null);
-            if (refused != null) {
-                observer.onError(Errors.toStatus(RequestFailure.of(refused, "not now")));
+            @Nullable ErrorCode rejected = rejection.getAndSet(null);
+            if (rejected != null) {
+                observer.onError(Errors.toStatus(RequestFailure.of(rejected, "not now")));
                 return;
             }
             @Nullable String elsewhere = leaderElsewhere;
@@ -173,10 +173,10 @@ public final class FakeControlPlane implements AutoCloseable {
                 observer.onError(Status.FAILED_PRECONDITION.asRuntimeException(trailers));
                 return;
             }
-            answer(tables.get(request.getTable()), observer);
+            respond(tables.get(request.getTable()), observer);
         }
 
-        private static void answer(@Nullable Table table, StreamObserver<TableResponse> observer) {
+        private static void respond(@Nullable Table table, StreamObserver<TableResponse> observer) {
             if (table == null) {
                 observer.onError(
                         Errors.toStatus(

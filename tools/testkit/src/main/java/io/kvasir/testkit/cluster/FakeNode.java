@@ -72,7 +72,7 @@ public final class FakeNode implements AutoCloseable {
     private final NodeId id;
     private final List<WriteRequest> writes = new CopyOnWriteArrayList<>();
     private final List<ReadRequest> reads = new CopyOnWriteArrayList<>();
-    private final List<PassFeedRequest> fences = new CopyOnWriteArrayList<>();
+    private final List<PassFeedRequest> barriers = new CopyOnWriteArrayList<>();
     private final List<WriteManyRequest> sharedCalls = new CopyOnWriteArrayList<>();
     private final List<TransactRequest> steps = new CopyOnWriteArrayList<>();
     private final Server server;
@@ -132,7 +132,7 @@ public final class FakeNode implements AutoCloseable {
 
     /// Returns the read barrier requests received for global indexes.
     public List<PassFeedRequest> fences() {
-        return fences;
+        return barriers;
     }
 
     /// Returns the accepted transaction steps. They change no items.
@@ -141,8 +141,8 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /// Intercepts writes. An exception becomes a gRPC status; null resumes normal handling.
-    public void onWrite(Function<WriteRequest, @Nullable WriteResponse> answer) {
-        onWrite = answer;
+    public void onWrite(Function<WriteRequest, @Nullable WriteResponse> callback) {
+        onWrite = callback;
     }
 
     /// Like `onWrite`, but runs after the write is applied, so only the response is lost.
@@ -151,8 +151,8 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /// Intercepts reads. An exception becomes a gRPC status; null resumes normal handling.
-    public void onRead(Function<ReadRequest, @Nullable ReadResponse> answer) {
-        onRead = answer;
+    public void onRead(Function<ReadRequest, @Nullable ReadResponse> callback) {
+        onRead = callback;
     }
 
     /// Throttles this key in the next read of keys that includes it.
@@ -162,8 +162,8 @@ public final class FakeNode implements AutoCloseable {
 
     /// Intercepts the read barrier requests of strong global index reads. An exception becomes a
     /// gRPC status; null resumes normal handling.
-    public void onPassFeed(Function<PassFeedRequest, @Nullable PassFeedResponse> answer) {
-        onPassFeed = answer;
+    public void onPassFeed(Function<PassFeedRequest, @Nullable PassFeedResponse> callback) {
+        onPassFeed = callback;
     }
 
     /// Stops abruptly, like `kill -9`: connections are reset and the port is closed.
@@ -176,7 +176,7 @@ public final class FakeNode implements AutoCloseable {
         @Override
         public void write(WriteRequest request, StreamObserver<WriteResponse> observer) {
             try {
-                observer.onNext(answer(request));
+                observer.onNext(respond(request));
                 observer.onCompleted();
             } catch (RuntimeException e) {
                 observer.onError(e);
@@ -198,7 +198,7 @@ public final class FakeNode implements AutoCloseable {
                     int position = i;
                     threads.execute(() -> {
                         try {
-                            answer(position, request.getRequests(position), observer);
+                            respond(position, request.getRequests(position), observer);
                         } catch (RuntimeException e) {
                             fault.set(e);
                         }
@@ -213,48 +213,49 @@ public final class FakeNode implements AutoCloseable {
             }
         }
 
-        private void answer(
+        private void respond(
                 int position, WriteRequest request, StreamObserver<WriteManyResponse> observer) {
-            var answer =
+            var response =
                     WriteManyResponse.Answer.newBuilder()
                             .setPosition(position)
-                            .setResponse(answer(request));
+                            .setResponse(respond(request));
             synchronized (this) {
-                observer.onNext(WriteManyResponse.newBuilder().addAnswers(answer).build());
+                observer.onNext(WriteManyResponse.newBuilder().addAnswers(response).build());
             }
         }
 
-        private WriteResponse answer(WriteRequest request) {
+        private WriteResponse respond(WriteRequest request) {
             writes.add(request);
-            @Nullable WriteResponse answer = onWrite.apply(request);
-            if (answer == null) {
-                answer = written(request);
+            @Nullable WriteResponse response = onWrite.apply(request);
+            if (response == null) {
+                response = written(request);
                 @Nullable RuntimeException lost = afterWrite.apply(request);
                 if (lost != null) {
                     throw lost;
                 }
             }
-            return answer;
+            return response;
         }
 
         @Override
         public void transact(TransactRequest request, StreamObserver<TransactResponse> observer) {
-            Optional<StorageError> refusal =
+            Optional<StorageError> rejection =
                     cluster.held(request.getPartition())
-                            .map(held -> refusal(held, true))
+                            .map(owners -> rejection(owners, true))
                             .orElseGet(() -> Optional.of(wrongPartition(partition -> true)));
             observer.onNext(
-                    refusal.map(error -> TransactResponse.newBuilder().setError(error).build())
+                    rejection
+                            .map(error -> TransactResponse.newBuilder().setError(error).build())
                             .orElseGet(() -> accepted(request)));
             observer.onCompleted();
         }
 
         @Override
         public void passFeed(PassFeedRequest request, StreamObserver<PassFeedResponse> observer) {
-            fences.add(request);
+            barriers.add(request);
             try {
-                @Nullable PassFeedResponse answer = onPassFeed.apply(request);
-                observer.onNext(answer == null ? passed(request) : answer);
+                @Nullable PassFeedResponse response = onPassFeed.apply(request);
+                observer.onNext(response == null ? passed(request) : response);
                 observer.onCompleted();
             } catch (RuntimeException e) {
                 observer.onError(e);
@@ -264,28 +265,29 @@ public final class FakeNode implements AutoCloseable {
         @Override
         public void listShards(
                 ListShardsRequest request, StreamObserver<ListShardsResponse> observer) {
-            Optional<Partition> held = cluster.held(request.getPartition());
-            Optional<StorageError> refusal =
-                    held.isEmpty()
+            Optional<Partition> owners = cluster.held(request.getPartition());
+            Optional<StorageError> rejection =
+                    owners.isEmpty()
                             ? Optional.of(wrongPartition(partition -> true))
-                            : refusal(held.get(), true);
+                            : rejection(owners.get(), true);
             observer.onNext(
-                    refusal.map(error -> ListShardsResponse.newBuilder().setError(error).build())
-                            .orElseGet(() -> cluster.stream().list(held.get().range())));
+                    rejection
+                            .map(error -> ListShardsResponse.newBuilder().setError(error).build())
+                            .orElseGet(() -> cluster.stream().list(owners.get().range())));
             observer.onCompleted();
         }
 
         @Override
         public void readChanges(
                 ReadChangesRequest request, StreamObserver<ReadChangesResponse> observer) {
-            Optional<Partition> held = cluster.held(request.getPartition());
+            Optional<Partition> owners = cluster.held(request.getPartition());
             try {
                 observer.onNext(
-                        held.isEmpty()
+                        owners.isEmpty()
                                 ? ReadChangesResponse.newBuilder()
                                         .setError(wrongPartition(partition -> true))
                                         .build()
-                                : cluster.stream().read(id, held.get().range(), request));
+                                : cluster.stream().read(id, owners.get().range(), request));
                 observer.onCompleted();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -297,8 +299,8 @@ public final class FakeNode implements AutoCloseable {
         public void read(ReadRequest request, StreamObserver<ReadResponse> observer) {
             reads.add(request);
             try {
-                @Nullable ReadResponse answer = onRead.apply(request);
-                observer.onNext(answer == null ? found(request) : answer);
+                @Nullable ReadResponse response = onRead.apply(request);
+                observer.onNext(response == null ? found(request) : response);
                 observer.onCompleted();
             } catch (RuntimeException e) {
                 observer.onError(e);
@@ -332,28 +334,29 @@ public final class FakeNode implements AutoCloseable {
 
     /// Passes the barrier immediately, because the fake indexes never lag.
     private PassFeedResponse passed(PassFeedRequest request) {
-        Optional<Partition> held = cluster.held(request.getPartition());
-        Optional<StorageError> refusal =
-                held.isEmpty()
+        Optional<Partition> owners = cluster.held(request.getPartition());
+        Optional<StorageError> rejection =
+                owners.isEmpty()
                         ? Optional.of(wrongPartition(request.getStart()))
-                        : refusal(held.get(), true);
-        return refusal.map(error -> PassFeedResponse.newBuilder().setError(error))
+                        : rejection(owners.get(), true);
+        return rejection
+                .map(error -> PassFeedResponse.newBuilder().setError(error))
                 .orElseGet(() -> PassFeedResponse.newBuilder().setPassed(true))
                 .build();
     }
 
     private WriteResponse written(WriteRequest request) {
-        Optional<Partition> held = cluster.held(request.getPartition());
+        Optional<Partition> owners = cluster.held(request.getPartition());
         for (WriteOperation operation : request.getOperationsList()) {
-            if (held.isEmpty() || !holds(held.get(), operation.getKey())) {
+            if (owners.isEmpty() || !holds(owners.get(), operation.getKey())) {
                 return WriteResponse.newBuilder()
                         .setError(wrongPartition(operation.getKey()))
                         .build();
             }
         }
-        Optional<StorageError> refusal = refusal(held.get(), true);
-        if (refusal.isPresent()) {
-            return WriteResponse.newBuilder().setError(refusal.get()).build();
+        Optional<StorageError> rejection = rejection(owners.get(), true);
+        if (rejection.isPresent()) {
+            return WriteResponse.newBuilder().setError(rejection.get()).build();
         }
         WriteResponse.Builder reply = WriteResponse.newBuilder();
         for (WriteOperation operation : request.getOperationsList()) {
@@ -364,8 +367,8 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private ReadResponse found(ReadRequest request) {
-        Optional<Partition> held = cluster.held(request.getPartition());
-        if (held.isEmpty()) {
+        Optional<Partition> owners = cluster.held(request.getPartition());
+        if (owners.isEmpty()) {
             ByteString key =
                     request.hasKeys()
                             ? request.getKeys().getKeys(0)
@@ -373,22 +376,22 @@ public final class FakeNode implements AutoCloseable {
             return ReadResponse.newBuilder().setError(wrongPartition(key)).build();
         }
         for (ByteString key : request.getKeys().getKeysList()) {
-            if (!holds(held.get(), key)) {
+            if (!holds(owners.get(), key)) {
                 return ReadResponse.newBuilder().setError(wrongPartition(key)).build();
             }
         }
         boolean strong = request.getConsistency() == Consistency.STRONG;
-        Optional<StorageError> refusal = refusal(held.get(), strong);
-        if (refusal.isPresent()) {
-            return ReadResponse.newBuilder().setError(refusal.get()).build();
+        Optional<StorageError> rejection = rejection(owners.get(), strong);
+        if (rejection.isPresent()) {
+            return ReadResponse.newBuilder().setError(rejection.get()).build();
         }
         ReadResponse.Builder reply = ReadResponse.newBuilder();
         if (request.hasKeys()) {
             request.getKeys().getKeysList().forEach(key -> readKey(key, strong, reply));
         } else {
             List<Lock> locks =
-                    strong ? cluster.locks().on(held.get().range()::contains) : List.of();
-            readRange(held.get().range(), request.getRange(), reply);
+                    strong ? cluster.locks().on(owners.get().range()::contains) : List.of();
+            readRange(owners.get().range(), request.getRange(), reply);
             locks.stream()
                     .filter(lock -> isOnPage(lock, request.getRange(), reply.getLastKey()))
                     .forEach(reply::addLocks);
@@ -434,9 +437,9 @@ public final class FakeNode implements AutoCloseable {
         return (int) ItemSize.of(ItemCodec.fromBytes(item));
     }
 
-    private void readRange(KeyRange held, RangeRead read, ReadResponse.Builder reply) {
-        KeyRange asked = ClusterCodec.range(read.getStart(), read.getEnd());
-        KeyRange range = held.intersection(asked);
+    private void readRange(KeyRange owned, RangeRead read, ReadResponse.Builder reply) {
+        KeyRange requested = ClusterCodec.range(read.getStart(), read.getEnd());
+        KeyRange range = owned.intersection(requested);
         if (range == null) {
             return;
         }
@@ -489,7 +492,7 @@ public final class FakeNode implements AutoCloseable {
                 : all.subMap(range.start(), true, range.end(), false);
     }
 
-    private Optional<StorageError> refusal(Partition partition, boolean leaderOnly) {
+    private Optional<StorageError> rejection(Partition partition, boolean leaderOnly) {
         if (!partition.isHeldBy(id)) {
             return Optional.of(
                     StorageError.newBuilder()
@@ -514,9 +517,9 @@ public final class FakeNode implements AutoCloseable {
         return wrongPartition(partition -> holds(partition, key));
     }
 
-    private StorageError wrongPartition(Predicate<Partition> told) {
+    private StorageError wrongPartition(Predicate<Partition> reported) {
         List<Partition> known = new ArrayList<>(cluster.map().partitions());
-        known.removeIf(partition -> !partition.isHeldBy(id) || !told.test(partition));
+        known.removeIf(partition -> !partition.isHeldBy(id) || !reported.test(partition));
         StorageError.Builder error =
                 StorageError.newBuilder()
                         .setCode(ErrorCode.WRONG_PARTITION.number())

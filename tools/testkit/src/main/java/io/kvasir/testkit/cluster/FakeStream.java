@@ -138,22 +138,22 @@ public final class FakeStream {
         notifyAll();
     }
 
-    synchronized ListShardsResponse list(KeyRange held) {
+    synchronized ListShardsResponse list(KeyRange owned) {
         ListShardsResponse.Builder reply = ListShardsResponse.newBuilder().setVersion(version);
         shards.stream()
                 .filter(shard ->
                         shard.getClosed() == 0 || shard.getClosed() > closedShardsTrimmedTo)
                 .filter(shard ->
-                        held.overlaps(ClusterCodec.range(shard.getStart(), shard.getEnd())))
+                        owned.overlaps(ClusterCodec.range(shard.getStart(), shard.getEnd())))
                 .forEach(reply::addShards);
         return reply.build();
     }
 
-    synchronized ReadChangesResponse read(NodeId node, KeyRange held, ReadChangesRequest request)
+    synchronized ReadChangesResponse read(NodeId node, KeyRange owned, ReadChangesRequest request)
             throws InterruptedException {
         reads.incrementAndGet();
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getWaitMs());
-        ReadChangesResponse reply = page(node, held, request);
+        ReadChangesResponse reply = page(node, owned, request);
         while (reply.getChangesCount() == 0 && reply.getShard().getClosed() == 0) {
             long left = TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime());
             if (left <= 0) {
@@ -165,12 +165,12 @@ public final class FakeStream {
             } finally {
                 waiting.decrementAndGet();
             }
-            reply = page(node, held, request);
+            reply = page(node, owned, request);
         }
         return reply;
     }
 
-    private ReadChangesResponse page(NodeId node, KeyRange held, ReadChangesRequest request) {
+    private ReadChangesResponse page(NodeId node, KeyRange owned, ReadChangesRequest request) {
         long upTo = applied.getOrDefault(node, version);
         Shard shard =
                 shards.stream()
@@ -189,7 +189,7 @@ public final class FakeStream {
             Place place = each.getKey();
             boolean within = place.version() > shard.getOpened() && place.version() <= upTo;
             boolean before = shard.getClosed() == 0 || place.version() <= shard.getClosed();
-            if (!within || !before || !keys.contains(place.key()) || !held.contains(place.key())) {
+            if (!within || !before || !keys.contains(place.key()) || !owned.contains(place.key())) {
                 continue;
             }
             if (reply.getChangesCount() == request.getLimit() || bytes >= request.getBytesMax()) {

@@ -43,23 +43,23 @@ public final class ReferenceStore {
     }
 
     /// Performs the operation and responds as DynamoDB would.
-    public Answer perform(Request operation) {
+    public Response perform(Request operation) {
         try {
             return switch (operation) {
-                case Request.Get get -> new Answer.One(get(get.table(), get.key()));
+                case Request.Get get -> new Response.One(get(get.table(), get.key()));
                 case Request.Write write -> write(write);
                 case Request.Query query -> query(query);
                 case Request.IndexQuery query -> query(query);
-                case Request.Scan scan -> new Answer.Many(scan(scan));
-                case Request.BatchGet batch -> new Answer.Many(batchGet(batch));
+                case Request.Scan scan -> new Response.Many(scan(scan));
+                case Request.BatchGet batch -> new Response.Many(batchGet(batch));
                 case Request.BatchWrite batch -> batchWrite(batch);
                 case Request.TransactGet get ->
-                        new Answer.Each(
+                        new Response.Each(
                                 get.keys().stream().map(key -> get(get.table(), key)).toList());
                 case Request.TransactWrite transaction -> transact(transaction);
             };
         } catch (ReferenceFailure failure) {
-            return new Answer.Refused(
+            return new Response.Rejected(
                     failure.code(), String.valueOf(failure.getMessage()), failure.item());
         }
     }
@@ -77,12 +77,12 @@ public final class ReferenceStore {
         return Optional.ofNullable(table.items().get(bareKey(table.schema(), key)));
     }
 
-    private Answer write(Request.Write write) {
-        refuseOverlaps(write);
+    private Response write(Request.Write write) {
+        rejectOverlaps(write);
         TableState table = table(write.table());
         Key key = keyOf(table.schema(), write);
-        refuseKeyChange(table.schema(), write);
-        refuseMisfits(table, write);
+        rejectKeyChange(table.schema(), write);
+        rejectMisfits(table, write);
         Item old = table.items().get(key);
         boolean itemOnFailure = itemOnFailure(write);
         Item before = old == null ? Item.EMPTY : old;
@@ -101,7 +101,7 @@ public final class ReferenceStore {
         } else {
             table.items().put(key, updated);
         }
-        return new Answer.One(returned(write, old, updated));
+        return new Response.One(returned(write, old, updated));
     }
 
     /// Returns the item after the write, or null if none exists.
@@ -116,7 +116,7 @@ public final class ReferenceStore {
         };
     }
 
-    private static void refuseKeyChange(KeySchema schema, Request.Write write) {
+    private static void rejectKeyChange(KeySchema schema, Request.Write write) {
         if (write instanceof Request.Modify modify
                 && modify.update().actions().stream()
                         .anyMatch(action -> schema.isKeyAttribute(action.path().root()))) {
@@ -125,7 +125,7 @@ public final class ReferenceStore {
     }
 
     /// Validates the index key values that appear literally in the request.
-    private static void refuseMisfits(TableState table, Request.Write write) {
+    private static void rejectMisfits(TableState table, Request.Write write) {
         switch (write) {
             case Request.Put put -> ReferenceIndex.requireFit(table.indexes(), put.item()::get);
             case Request.Modify modify ->
@@ -134,7 +134,7 @@ public final class ReferenceStore {
         }
     }
 
-    private static void refuseOverlaps(Request.Write write) {
+    private static void rejectOverlaps(Request.Write write) {
         List<Update.Action> actions =
                 write instanceof Request.Modify modify ? modify.update().actions() : List.of();
         for (int i = 0; i < actions.size(); i++) {
@@ -205,7 +205,7 @@ public final class ReferenceStore {
         return Update.set(grown, path, value);
     }
 
-    private Answer query(Request.Query query) {
+    private Response query(Request.Query query) {
         TableState table = table(query.table());
         List<Item> matching = new ArrayList<>();
         for (var entry : table.items().entrySet()) {
@@ -223,10 +223,10 @@ public final class ReferenceStore {
                         .filter(item ->
                                 query.filter().isEmpty() || query.filter().get().holds(item))
                         .toList();
-        return new Answer.Page(kept, page.size(), limited);
+        return new Response.Page(kept, page.size(), limited);
     }
 
-    private Answer query(Request.IndexQuery query) {
+    private Response query(Request.IndexQuery query) {
         ReferenceIndex index = query.index();
         List<Item> matching = new ArrayList<>();
         for (Item item : table(query.table()).items().values()) {
@@ -241,7 +241,7 @@ public final class ReferenceStore {
         matching.sort(
                 Comparator.comparing(
                         item -> item.get(index.sort().name()), ReferenceStore::compareKeys));
-        return Answer.Runs.of(
+        return Response.Runs.of(
                 query.forward() ? matching : matching.reversed(), index.sort().name());
     }
 
@@ -271,44 +271,44 @@ public final class ReferenceStore {
                         .map(key -> bareKey(table.schema(), key))
                         .sorted(BY_KEY)
                         .toList();
-        refuseDuplicates(keys);
+        rejectDuplicates(keys);
         return keys.stream().map(table.items()::get).filter(java.util.Objects::nonNull).toList();
     }
 
-    private Answer batchWrite(Request.BatchWrite batch) {
+    private Response batchWrite(Request.BatchWrite batch) {
         TableState table = table(batch.table());
         List<Key> keys = new ArrayList<>();
         batch.puts().forEach(item -> keys.add(itemKey(table.schema(), item)));
         batch.deletes().forEach(key -> keys.add(bareKey(table.schema(), key)));
-        refuseDuplicates(keys);
+        rejectDuplicates(keys);
         batch.puts().forEach(item -> ReferenceIndex.requireFit(table.indexes(), item::get));
         batch.puts().forEach(item -> table.items().put(itemKey(table.schema(), item), item));
         batch.deletes().forEach(key -> table.items().remove(bareKey(table.schema(), key)));
-        return new Answer.One(Optional.empty());
+        return new Response.One(Optional.empty());
     }
 
-    private static void refuseDuplicates(List<Key> keys) {
+    private static void rejectDuplicates(List<Key> keys) {
         if (keys.stream().distinct().count() != keys.size()) {
             throw ReferenceFailure.validation(DUPLICATES);
         }
     }
 
-    private Answer transact(Request.TransactWrite transaction) {
-        transaction.writes().forEach(ReferenceStore::refuseOverlaps);
+    private Response transact(Request.TransactWrite transaction) {
+        transaction.writes().forEach(ReferenceStore::rejectOverlaps);
         List<Optional<ErrorCode>> keys =
                 transaction.writes().stream().map(this::keyObstacle).toList();
         if (keys.stream().anyMatch(Optional::isPresent)) {
-            return new Answer.Canceled(keys);
+            return new Response.Canceled(keys);
         }
         List<Optional<ErrorCode>> reasons = new ArrayList<>();
         for (Request.Write write : transaction.writes()) {
             reasons.add(obstacle(write));
         }
         if (reasons.stream().anyMatch(Optional::isPresent)) {
-            return new Answer.Canceled(reasons);
+            return new Response.Canceled(reasons);
         }
         transaction.writes().forEach(this::write);
-        return new Answer.One(Optional.empty());
+        return new Response.One(Optional.empty());
     }
 
     /// Returns the write's key validation error, which does not depend on stored data.
@@ -316,7 +316,7 @@ public final class ReferenceStore {
         KeySchema schema = table(write.table()).schema();
         try {
             keyOf(schema, write);
-            refuseKeyChange(schema, write);
+            rejectKeyChange(schema, write);
             return Optional.empty();
         } catch (ReferenceFailure failure) {
             return Optional.of(failure.code());

@@ -88,7 +88,7 @@ public record Update(List<Action> actions) {
                 assigned.put(path, evaluate(source, old));
             }
         }
-        refuseTwoFaults(old);
+        rejectTwoFaults(old);
         for (var set : assigned.entrySet()) {
             updated = set(updated, set.getKey(), set.getValue());
         }
@@ -107,7 +107,7 @@ public record Update(List<Action> actions) {
 
     /// Accepts any error message if the update has both an invalid path and an operand of the wrong
     /// type, because it is unspecified which is reported.
-    private void refuseTwoFaults(Item old) {
+    private void rejectTwoFaults(Item old) {
         boolean nowhere = actions.stream().anyMatch(action -> !leadsSomewhere(action.path(), old));
         boolean mistyped =
                 actions.stream()

@@ -11,7 +11,8 @@ import java.time.Duration;
 ///   so in-flight appends can be reordered
 /// @param syncDelayMax the maximum delay until the leader's own log is durable; an earlier crash
 ///   loses the entry
-/// @param refusedShare the fraction of appends that are rejected although the replica is the leader
+/// @param rejectedShare the fraction of appends that are rejected although the replica is the
+///   leader
 /// @param unknownShare the fraction of appends that report an unknown outcome although they are
 ///   appended
 /// @param duplicatedShare the fraction of appends that reach the log twice
@@ -30,7 +31,7 @@ public record ClusterOptions(
         Duration submitDelayMax,
         Duration syncDelayMax,
         Duration applyDelayMax,
-        double refusedShare,
+        double rejectedShare,
         double unknownShare,
         double duplicatedShare,
         double lostMessageShare,
@@ -77,7 +78,7 @@ public record ClusterOptions(
                 logSynced);
     }
 
-    public ClusterOptions withAppendShares(double refused, double unknown, double duplicated) {
+    public ClusterOptions withAppendShares(double rejected, double unknown, double duplicated) {
         return new ClusterOptions(
                 electionTimeout,
                 heartbeatInterval,
@@ -85,7 +86,7 @@ public record ClusterOptions(
                 submitDelayMax,
                 syncDelayMax,
                 applyDelayMax,
-                refused,
+                rejected,
                 unknown,
                 duplicated,
                 lostMessageShare,
@@ -106,7 +107,7 @@ public record ClusterOptions(
                 delay,
                 syncDelayMax,
                 applyDelayMax,
-                refusedShare,
+                rejectedShare,
                 unknownShare,
                 duplicatedShare,
                 lostMessageShare,
@@ -125,7 +126,7 @@ public record ClusterOptions(
                 submitDelayMax,
                 syncDelayMax,
                 applyDelayMax,
-                refusedShare,
+                rejectedShare,
                 unknownShare,
                 duplicatedShare,
                 lostMessageShare,
@@ -144,7 +145,7 @@ public record ClusterOptions(
                 submitDelayMax,
                 syncDelayMax,
                 applyDelayMax,
-                refusedShare,
+                rejectedShare,
                 unknownShare,
                 duplicatedShare,
                 lostMessageShare,
@@ -165,7 +166,7 @@ public record ClusterOptions(
                 submitDelayMax,
                 syncDelayMax,
                 applyDelayMax,
-                refusedShare,
+                rejectedShare,
                 unknownShare,
                 duplicatedShare,
                 lostMessageShare,

@@ -2,11 +2,11 @@ package io.kvasir.testkit.simulation;
 
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.FollowerProgress;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +32,7 @@ final class LeaderState {
     private final long term;
     private final TreeMap<ReplicaId, Follower> followers = new TreeMap<>();
     private final TreeMap<Long, CompletableFuture<AppendResult>> waiting = new TreeMap<>();
-    private final List<Fence> fences = new ArrayList<>();
+    private final List<ReadBarrier> barriers = new ArrayList<>();
     private @Nullable CompletableFuture<MembershipResult> membership;
 
     /// The members before the pending change that `membership` tracks.
@@ -62,17 +62,20 @@ final class LeaderState {
     private static final class Follower {
         private long next;
         private long match;
-        private long answeredNanos;
-        private long answeredRound;
+        private long respondedNanos;
+        private long respondedRound;
 
         private Follower(long next, long nowNanos) {
             this.next = next;
-            this.answeredNanos = nowNanos;
+            this.respondedNanos = nowNanos;
         }
     }
 
-    private record Fence(
-            long round, long commitIndex, long atNanos, CompletableFuture<FenceResult> result) {}
+    private record ReadBarrier(
+            long round,
+            long commitIndex,
+            long atNanos,
+            CompletableFuture<ReadIndexResult> result) {}
 
     void begin() {
         firstIndex = append(new LogEntry.Reconfiguration(term, replica.configuration()));
@@ -84,9 +87,9 @@ final class LeaderState {
         AppendResult unknown = new AppendResult.Unknown("leadership was lost: " + reason);
         waiting.values().forEach(result -> complete(result, unknown));
         waiting.clear();
-        FenceResult failed = new FenceResult.Failed("leadership was lost: " + reason);
-        fences.forEach(fence -> complete(fence.result(), failed));
-        fences.clear();
+        ReadIndexResult failed = new ReadIndexResult.Failed("leadership was lost: " + reason);
+        barriers.forEach(barrier -> complete(barrier.result(), failed));
+        barriers.clear();
         if (membership != null) {
             complete(membership, new MembershipResult.NotDone("leadership was lost: " + reason));
             membership = null;
@@ -172,7 +175,7 @@ final class LeaderState {
             ready = true;
             replica.publish();
         }
-        passFences();
+        passBarriers();
     }
 
     void changeMembers(List<Member> members, CompletableFuture<MembershipResult> result) {
@@ -194,37 +197,40 @@ final class LeaderState {
 
     // --- read barriers ---
 
-    void fence(CompletableFuture<FenceResult> result) {
+    void readBarrier(CompletableFuture<ReadIndexResult> result) {
         // A leader does not know the commit index until its own first entry is committed.
         long commitIndex = Math.max(replica.commitIndex(), firstIndex);
-        fences.add(new Fence(round + 1, commitIndex, simulation.nanoTime(), result));
+        barriers.add(new ReadBarrier(round + 1, commitIndex, simulation.nanoTime(), result));
         broadcastSoon();
-        passFences();
+        passBarriers();
     }
 
-    private void passFences() {
-        List<Fence> passed = new ArrayList<>();
-        for (Fence fence : fences) {
+    private void passBarriers() {
+        List<ReadBarrier> passed = new ArrayList<>();
+        for (ReadBarrier barrier : barriers) {
             boolean confirmed =
                     replica.configuration()
                             .hasMajority(id ->
                                     replica.isReplica(id)
-                                            || follower(id).answeredRound >= fence.round());
-            if (confirmed && replica.appliedIndex() >= fence.commitIndex()) {
-                passed.add(fence);
+                                            || follower(id).respondedRound >= barrier.round());
+            if (confirmed && replica.appliedIndex() >= barrier.commitIndex()) {
+                passed.add(barrier);
             }
         }
-        fences.removeAll(passed);
-        passed.forEach(
-                fence -> complete(fence.result(), new FenceResult.Passed(replica.appliedIndex())));
+        barriers.removeAll(passed);
+        passed.forEach(barrier ->
+                complete(barrier.result(), new ReadIndexResult.Passed(replica.appliedIndex())));
     }
 
-    private void failOldFences() {
+    private void failOldBarriers() {
         long oldest = simulation.nanoTime() - cluster.options().electionTimeout().toNanos();
-        List<Fence> old = fences.stream().filter(fence -> fence.atNanos() < oldest).toList();
-        fences.removeAll(old);
-        old.forEach(fence ->
-                complete(fence.result(), new FenceResult.Failed("no majority answered in time")));
+        List<ReadBarrier> old =
+                barriers.stream().filter(barrier -> barrier.atNanos() < oldest).toList();
+        barriers.removeAll(old);
+        old.forEach(barrier ->
+                complete(
+                        barrier.result(),
+                        new ReadIndexResult.Failed("no majority answered in time")));
     }
 
     // --- followers ---
@@ -239,8 +245,8 @@ final class LeaderState {
                 cluster.options().heartbeatInterval().toNanos(),
                 () -> {
                     broadcast();
-                    failOldFences();
-                    long silent = simulation.nanoTime() - majorityAnsweredNanos();
+                    failOldBarriers();
+                    long silent = simulation.nanoTime() - majorityRespondedNanos();
                     if (silent > 2 * cluster.options().electionTimeout().toNanos()) {
                         replica.stepDown("no majority answers");
                     } else {
@@ -284,39 +290,39 @@ final class LeaderState {
                 round);
     }
 
-    void onAnswer(Member from, Message.Answer answer) {
+    void onResponse(Member from, Message.Response response) {
         Follower follower = follower(from.replica());
-        follower.answeredNanos = simulation.nanoTime();
-        follower.answeredRound = Math.max(follower.answeredRound, answer.round());
-        if (answer.matches()) {
-            follower.match = Math.max(follower.match, answer.matchIndex());
+        follower.respondedNanos = simulation.nanoTime();
+        follower.respondedRound = Math.max(follower.respondedRound, response.round());
+        if (response.matches()) {
+            follower.match = Math.max(follower.match, response.matchIndex());
             follower.next = Math.max(follower.next, follower.match + 1);
         } else {
-            long hinted = Math.min(follower.next, answer.matchIndex() + 1);
+            long hinted = Math.min(follower.next, response.matchIndex() + 1);
             follower.next = Math.max(follower.match + 1, hinted);
         }
         if (follower.next <= disk.lastIndex()) {
             broadcastSoon();
         }
         advanceCommit();
-        passFences();
+        passBarriers();
     }
 
     /// Returns the latest time since which a majority, including this replica, has responded.
-    long majorityAnsweredNanos() {
+    long majorityRespondedNanos() {
         List<Long> times =
                 replica.configuration().all().stream()
                         .map(to ->
                                 replica.isReplica(to.replica())
                                         ? simulation.nanoTime()
-                                        : follower(to.replica()).answeredNanos)
+                                        : follower(to.replica()).respondedNanos)
                         .sorted(Comparator.reverseOrder())
                         .toList();
         for (long time : times) {
             boolean majority =
                     replica.configuration()
                             .hasMajority(id ->
-                                    replica.isReplica(id) || follower(id).answeredNanos >= time);
+                                    replica.isReplica(id) || follower(id).respondedNanos >= time);
             if (majority) {
                 return time;
             }
@@ -331,7 +337,7 @@ final class LeaderState {
                         id,
                         new FollowerProgress(
                                 follower.match,
-                                simulation.nanoTime() - follower.answeredNanos,
+                                simulation.nanoTime() - follower.respondedNanos,
                                 isJoining(id))));
         return progress;
     }

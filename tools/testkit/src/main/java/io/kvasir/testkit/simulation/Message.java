@@ -27,5 +27,5 @@ sealed interface Message {
     /// The follower's response: its log matches up to `matchIndex` or, on a mismatch, the leader
     /// should retry from there. A response in a later term than its request belongs to no round,
     /// because the same node may be leader again and have restarted its round counter.
-    record Answer(long term, boolean matches, long matchIndex, long round) implements Message {}
+    record Response(long term, boolean matches, long matchIndex, long round) implements Message {}
 }

@@ -3,12 +3,12 @@ package io.kvasir.testkit.simulation;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.StateMachine;
@@ -37,7 +37,7 @@ final class SimulatedReplica implements ReplicatedLog {
     private boolean crashed;
     private @Nullable LeaderState leaderState;
     private Optional<Member> leader = Optional.empty();
-    private long heardNanos;
+    private long receivedNanos;
     private long commitIndex;
     private LogPosition applied = LogPosition.NONE;
     private boolean applying;
@@ -78,7 +78,7 @@ final class SimulatedReplica implements ReplicatedLog {
         running = true;
         applied = durable;
         commitIndex = durable.index();
-        heardNanos = simulation.nanoTime();
+        receivedNanos = simulation.nanoTime();
         publish();
         scheduleElection();
         scheduleFlush();
@@ -108,12 +108,12 @@ final class SimulatedReplica implements ReplicatedLog {
                     "entry has %d bytes; the limit is %d".formatted(entry.length, entryBytesMax()));
         }
         CompletableFuture<AppendResult> result = new CompletableFuture<>();
-        boolean refused = leaderState == null || chance(options().refusedShare());
+        boolean rejected = leaderState == null || chance(options().rejectedShare());
         later(
                 delay(options().submitDelayMax().toNanos()),
                 () -> {
-                    if (refused || leaderState == null) {
-                        result.complete(new AppendResult.Refused("not the leader, or busy"));
+                    if (rejected || leaderState == null) {
+                        result.complete(new AppendResult.Rejected("not the leader, or busy"));
                     } else {
                         appendHere(leaderState, Bytes.ofOwned(entry), result);
                     }
@@ -136,14 +136,14 @@ final class SimulatedReplica implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<FenceResult> readFence() {
-        CompletableFuture<FenceResult> result = new CompletableFuture<>();
+    public CompletableFuture<ReadIndexResult> readBarrier() {
+        CompletableFuture<ReadIndexResult> result = new CompletableFuture<>();
         if (leaderState == null) {
-            later(0, () -> result.complete(new FenceResult.Failed("not the leader")));
+            later(0, () -> result.complete(new ReadIndexResult.Failed("not the leader")));
         } else if (!options().fenceConfirmed()) {
-            later(0, () -> result.complete(new FenceResult.Passed(applied.index())));
+            later(0, () -> result.complete(new ReadIndexResult.Passed(applied.index())));
         } else {
-            leaderState.fence(result);
+            leaderState.readBarrier(result);
         }
         return result;
     }
@@ -228,22 +228,23 @@ final class SimulatedReplica implements ReplicatedLog {
             observeTerm(message.term());
         }
         switch (message) {
-            case Message.Answer answer -> {
-                if (leaderState != null && answer.term() == disk.term()) {
-                    leaderState.onAnswer(from, answer);
+            case Message.Response response -> {
+                if (leaderState != null && response.term() == disk.term()) {
+                    leaderState.onResponse(from, response);
                 }
             }
             case Message.Append append -> {
-                if (hear(from, append.term())) {
-                    answerAppend(from, append);
+                if (acceptLeader(from, append.term())) {
+                    respondToAppend(from, append);
                 } else {
-                    answer(from, append, false, disk.lastIndex());
+                    respond(from, append, false, disk.lastIndex());
                 }
             }
             case Message.Install install -> {
-                if (hear(from, install.term()) && applied.index() >= install.atLeast().index()) {
+                if (acceptLeader(from, install.term())
+                        && applied.index() >= install.atLeast().index()) {
                     // Applied entries are committed, so they match every leader's log.
-                    answer(from, install, true, applied.index());
+                    respond(from, install, true, applied.index());
                 } else {
                     install(from, install);
                 }
@@ -252,20 +253,20 @@ final class SimulatedReplica implements ReplicatedLog {
     }
 
     /// Records contact from a leader. Returns false if its term is stale.
-    private boolean hear(Member from, long term) {
+    private boolean acceptLeader(Member from, long term) {
         if (term < disk.term()) {
             return false;
         }
         if (leaderState != null) {
             throw new IllegalStateException("two leaders of " + group + " in term " + term);
         }
-        heardNanos = simulation.nanoTime();
+        receivedNanos = simulation.nanoTime();
         leader = Optional.of(from);
         publish();
         return true;
     }
 
-    private void answerAppend(Member from, Message.Append append) {
+    private void respondToAppend(Member from, Message.Append append) {
         long previous = append.previous().index();
         boolean below = previous < disk.base().index();
         boolean matches =
@@ -273,7 +274,7 @@ final class SimulatedReplica implements ReplicatedLog {
                         && (below || disk.termAt(previous) == append.previous().term());
         if (installing || !matches) {
             long hint = Math.min(disk.lastIndex(), Math.max(previous - 1, commitIndex));
-            answer(from, append, false, hint);
+            respond(from, append, false, hint);
             return;
         }
         long index = previous;
@@ -296,17 +297,17 @@ final class SimulatedReplica implements ReplicatedLog {
             disk.sync(index);
         }
         commitTo(Math.min(append.commitIndex(), index));
-        answer(from, append, true, index);
+        respond(from, append, true, index);
     }
 
-    private void answer(Member to, Message asked, boolean matches, long index) {
-        long round = asked.term() == disk.term() ? asked.round() : 0;
-        cluster.send(member, to, group, new Message.Answer(disk.term(), matches, index, round));
+    private void respond(Member to, Message requested, boolean matches, long index) {
+        long round = requested.term() == disk.term() ? requested.round() : 0;
+        cluster.send(member, to, group, new Message.Response(disk.term(), matches, index, round));
     }
 
-    private void install(Member source, Message.Install asked) {
-        answer(source, asked, false, disk.lastIndex());
-        if (installing || asked.term() < disk.term()) {
+    private void install(Member source, Message.Install requested) {
+        respond(source, requested, false, disk.lastIndex());
+        if (installing || requested.term() < disk.term()) {
             return;
         }
         installing = true;
@@ -315,12 +316,12 @@ final class SimulatedReplica implements ReplicatedLog {
                 () -> {
                     installing = false;
                     Optional<SimulatedReplica> peer = cluster.running(source.replica(), group);
-                    if (peer.isEmpty() || applied.index() >= asked.atLeast().index()) {
+                    if (peer.isEmpty() || applied.index() >= requested.atLeast().index()) {
                         return;
                     }
                     try {
-                        LogPosition copy = stateMachine.install(source, asked.atLeast());
-                        installed(peer.get(), copy, asked.atLeast());
+                        LogPosition copy = stateMachine.install(source, requested.atLeast());
+                        installed(peer.get(), copy, requested.atLeast());
                     } catch (IOException e) {
                         simulation.trace(this + " install failed: " + e.getMessage());
                     }
@@ -346,7 +347,7 @@ final class SimulatedReplica implements ReplicatedLog {
         later(
                 timeout + delay(timeout),
                 () -> {
-                    if (leaderState == null && simulation.nanoTime() - heardNanos >= timeout) {
+                    if (leaderState == null && simulation.nanoTime() - receivedNanos >= timeout) {
                         stand(false);
                     }
                     scheduleElection();
@@ -393,7 +394,7 @@ final class SimulatedReplica implements ReplicatedLog {
     }
 
     private long contactNanos() {
-        return leaderState == null ? heardNanos : leaderState.majorityAnsweredNanos();
+        return leaderState == null ? receivedNanos : leaderState.majorityRespondedNanos();
     }
 
     private void observeTerm(long term) {
@@ -403,7 +404,7 @@ final class SimulatedReplica implements ReplicatedLog {
         endLeadership("a higher term");
         disk.setTerm(term);
         leader = Optional.empty();
-        heardNanos = simulation.nanoTime();
+        receivedNanos = simulation.nanoTime();
         publish();
     }
 
@@ -411,7 +412,7 @@ final class SimulatedReplica implements ReplicatedLog {
     void stepDown(String reason) {
         endLeadership(reason);
         leader = Optional.empty();
-        heardNanos = simulation.nanoTime();
+        receivedNanos = simulation.nanoTime();
         publish();
     }
 

@@ -59,7 +59,7 @@ public final class SimulatedServer implements ReplicationServer {
     }
 
     @Override
-    public int room() {
+    public int replicaCapacity() {
         return Integer.MAX_VALUE;
     }
 

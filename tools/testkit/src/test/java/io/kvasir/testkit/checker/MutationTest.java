@@ -90,11 +90,11 @@ class MutationTest {
 
     @Test
     void detectsReadOfRejectedWrite() {
-        eachMutated(REGISTERS, refusedButRead(), LINEARIZABILITY);
-        eachMutated(REGISTERS, refusedButRead(), new LogOrder());
+        eachMutated(REGISTERS, rejectedButRead(), LINEARIZABILITY);
+        eachMutated(REGISTERS, rejectedButRead(), new LogOrder());
     }
 
-    private static Mutation refusedButRead() {
+    private static Mutation rejectedButRead() {
         return (history, random) -> {
             for (Operation read : shuffled(history, random, MutationTest::isSeenRead)) {
                 for (Operation write : history.operations()) {

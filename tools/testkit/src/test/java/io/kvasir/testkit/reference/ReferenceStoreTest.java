@@ -37,7 +37,7 @@ class ReferenceStoreTest {
                                         new Update.Source.Literal(AttributeValue.of(5))),
                                 new Update.Action.Set(
                                         Path.of("b"), new Update.Source.Copy(Path.of("a")))));
-        Answer answer =
+        Response response =
                 store.perform(
                         new Request.Modify(
                                 "plain",
@@ -46,9 +46,9 @@ class ReferenceStoreTest {
                                 Optional.empty(),
                                 Returned.UPDATED_NEW,
                                 false));
-        assertThat(answer)
+        assertThat(response)
                 .isEqualTo(
-                        new Answer.One(
+                        new Response.One(
                                 Optional.of(
                                         Item.of("a", AttributeValue.of(5))
                                                 .with("b", AttributeValue.of(1)))));
@@ -67,29 +67,29 @@ class ReferenceStoreTest {
                         false);
         assertThat(store.perform(new Request.TransactWrite(List.of(put(first), blocked))))
                 .isEqualTo(
-                        new Answer.Canceled(
+                        new Response.Canceled(
                                 List.of(
                                         Optional.empty(),
                                         Optional.of(ErrorCode.CONDITION_FAILED))));
         assertThat(store.perform(new Request.Get("plain", first, true)))
-                .isEqualTo(new Answer.One(Optional.empty()));
+                .isEqualTo(new Response.One(Optional.empty()));
     }
 
     @Test
     void seededRunIsDeterministicAndCoversResponseTypes() {
-        assertThat(answers(7)).isEqualTo(answers(7));
-        assertThat(answers(7).stream().map(Answer::getClass).distinct())
+        assertThat(responses(7)).isEqualTo(responses(7));
+        assertThat(responses(7).stream().map(Response::getClass).distinct())
                 .containsExactlyInAnyOrder(
-                        Answer.One.class,
-                        Answer.Page.class,
-                        Answer.Many.class,
-                        Answer.Each.class,
-                        Answer.Refused.class,
-                        Answer.Canceled.class);
+                        Response.One.class,
+                        Response.Page.class,
+                        Response.Many.class,
+                        Response.Each.class,
+                        Response.Rejected.class,
+                        Response.Canceled.class);
         assertThat(
-                        answers(7).stream()
-                                .filter(Answer.Refused.class::isInstance)
-                                .map(answer -> ((Answer.Refused) answer).code())
+                        responses(7).stream()
+                                .filter(Response.Rejected.class::isInstance)
+                                .map(response -> ((Response.Rejected) response).code())
                                 .distinct())
                 .contains(
                         ErrorCode.INVALID_ARGUMENT,
@@ -97,14 +97,14 @@ class ReferenceStoreTest {
                         ErrorCode.TABLE_NOT_FOUND);
     }
 
-    private List<Answer> answers(long seed) {
+    private List<Response> responses(long seed) {
         ReferenceStore store = store();
         OperationGenerator operations = new OperationGenerator(new SplittableRandom(seed), tables);
-        List<Answer> answers = new ArrayList<>();
+        List<Response> responses = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {
-            answers.add(store.perform(operations.next()));
+            responses.add(store.perform(operations.next()));
         }
-        return answers;
+        return responses;
     }
 
     private ReferenceStore store() {

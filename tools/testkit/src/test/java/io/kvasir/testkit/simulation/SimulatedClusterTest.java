@@ -5,8 +5,8 @@ import static io.kvasir.testkit.simulation.JournalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.replication.AppendResult;
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
@@ -56,7 +56,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void noAcknowledgedEntryIsLostAndNoRefusedOneAppearsUnderCrashesAndPartitions() {
+    void noAcknowledgedEntryIsLostAndNoRejectedOneAppearsUnderCrashesAndPartitions() {
         Seeds.each(60, seed -> new FaultWorkload(seed).run());
     }
 
@@ -77,7 +77,7 @@ class SimulatedClusterTest {
     /// A response sent in a later term than its request confirms nothing, even if the same node is
     /// the leader in both terms.
     @Test
-    void anAnswerToAnEarlierTermPassesNoFence() {
+    void responseFromEarlierTermPassesNoBarrier() {
         Seeds.each(
                 50,
                 seed -> {
@@ -85,7 +85,7 @@ class SimulatedClusterTest {
                     String leader = journals.awaitLeader();
                     String next = leader.equals("a") ? "b" : "a";
                     journals.simulation.runFor(Duration.ofSeconds(1));
-                    var _ = journals.logs.get(leader).readFence();
+                    var _ = journals.logs.get(leader).readBarrier();
                     journals.simulation.runFor(Duration.ofNanos(300_000));
                     assertThat(journals.cluster.elect(GROUP, next)).isTrue();
                     assertThat(journals.cluster.elect(GROUP, leader)).isTrue();
@@ -114,10 +114,10 @@ class SimulatedClusterTest {
         assertThat(journals.cluster.elect(GROUP, next)).isTrue();
         AppendResult written = journals.simulation.await(journals.append(next, "new"), SOON);
         assertThat(written).isInstanceOf(AppendResult.Committed.class);
-        FenceResult fence =
+        ReadIndexResult barrier =
                 journals.simulation.await(
-                        journals.logs.get(old).readFence(), Duration.ofMinutes(1));
-        return fence instanceof FenceResult.Passed;
+                        journals.logs.get(old).readBarrier(), Duration.ofMinutes(1));
+        return barrier instanceof ReadIndexResult.Passed;
     }
 
     @Test
@@ -125,8 +125,9 @@ class SimulatedClusterTest {
         JournalCluster journals = three(new Seed(3), CALM);
         String leader = journals.awaitLeader();
         journals.simulation.await(journals.append(leader, "x"), SOON);
-        FenceResult fence = journals.simulation.await(journals.logs.get(leader).readFence(), SOON);
-        assertThat(fence).isInstanceOf(FenceResult.Passed.class);
+        ReadIndexResult barrier =
+                journals.simulation.await(journals.logs.get(leader).readBarrier(), SOON);
+        assertThat(barrier).isInstanceOf(ReadIndexResult.Passed.class);
     }
 
     @Test
@@ -208,7 +209,7 @@ class SimulatedClusterTest {
         private final JournalCluster journals;
         private final RandomGenerator random;
         private final List<String> committed = new ArrayList<>();
-        private final List<String> refused = new ArrayList<>();
+        private final List<String> rejected = new ArrayList<>();
         private int written;
 
         FaultWorkload(Seed seed) {
@@ -234,7 +235,7 @@ class SimulatedClusterTest {
             List<String> journal = journals.machines.get("a").entries();
             assertThat(journals.machines.get("b").entries()).isEqualTo(journal);
             assertThat(journals.machines.get("c").entries()).isEqualTo(journal);
-            assertThat(journal).containsAll(committed).doesNotContainAnyElementsOf(refused);
+            assertThat(journal).containsAll(committed).doesNotContainAnyElementsOf(rejected);
             assertThat(journal).doesNotHaveDuplicates();
             assertServes();
             return journals.simulation.traceHash();
@@ -264,7 +265,7 @@ class SimulatedClusterTest {
                         journals.simulation.trace(text + " " + result);
                         switch (result) {
                             case AppendResult.Committed _ -> committed.add(text);
-                            case AppendResult.Refused _ -> refused.add(text);
+                            case AppendResult.Rejected _ -> rejected.add(text);
                             case AppendResult.Unknown _ -> {}
                         }
                     });

@@ -29,9 +29,9 @@ final class Alternatives {
     private @Nullable List<List<Condition>> split(Condition condition) {
         return switch (condition) {
             case Condition.And(List<Condition> terms) -> product(terms);
-            case Condition.Or(List<Condition> terms) when asksOfKeys(condition) -> sum(terms);
+            case Condition.Or(List<Condition> terms) when constrainsKeys(condition) -> sum(terms);
             case Condition.In(Operand operand, List<Operand> candidates)
-                    when asksOfKeys(condition)
+                    when constrainsKeys(condition)
                             && candidates.stream().allMatch(Constant.class::isInstance) ->
                     candidates.stream()
                             .map(candidate ->
@@ -42,7 +42,7 @@ final class Alternatives {
         };
     }
 
-    private boolean asksOfKeys(Condition condition) {
+    private boolean constrainsKeys(Condition condition) {
         var names = AttributeNames.of(condition);
         return keys.stream().map(KeyAttribute::name).anyMatch(names::contains);
     }

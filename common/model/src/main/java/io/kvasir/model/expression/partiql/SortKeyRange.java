@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The extraction of a sort key range from the conjuncts of a condition.
 final class SortKeyRange {
-    private record Answer(Condition term, Predicate predicate) {
+    private record TermPredicate(Condition term, Predicate predicate) {
         boolean is(Comparator... comparators) {
             return predicate instanceof Predicate.Compare compare
                     && List.of(comparators).contains(compare.comparator());
@@ -29,42 +29,44 @@ final class SortKeyRange {
     /// Removes the most selective term from `rest` and returns it: an equality, else a pair of
     /// lower and upper bounds, else the first. Returns null if there is none.
     static @Nullable Predicate take(List<Condition> rest, KeyAttribute key) {
-        List<Answer> answers = new ArrayList<>();
+        List<TermPredicate> predicates = new ArrayList<>();
         for (Condition term : rest) {
             @Nullable Predicate predicate = predicate(term, key);
             if (predicate != null) {
-                answers.add(new Answer(term, predicate));
+                predicates.add(new TermPredicate(term, predicate));
             }
         }
-        if (answers.isEmpty()) {
+        if (predicates.isEmpty()) {
             return null;
         }
-        @Nullable Answer equality = first(answers, Comparator.EQUAL);
-        @Nullable Answer low = first(answers, Comparator.GREATER, Comparator.GREATER_OR_EQUAL);
-        @Nullable Answer high = first(answers, Comparator.LESS, Comparator.LESS_OR_EQUAL);
+        @Nullable TermPredicate equality = first(predicates, Comparator.EQUAL);
+        @Nullable TermPredicate low =
+                first(predicates, Comparator.GREATER, Comparator.GREATER_OR_EQUAL);
+        @Nullable TermPredicate high = first(predicates, Comparator.LESS, Comparator.LESS_OR_EQUAL);
         if (equality == null && low != null && high != null && isOrdered(low, high, key)) {
             // The range includes both bounds, so an exclusive bound also remains as a filter term.
-            for (Answer bound : List.of(low, high)) {
+            for (TermPredicate bound : List.of(low, high)) {
                 if (bound.is(Comparator.GREATER_OR_EQUAL, Comparator.LESS_OR_EQUAL)) {
                     rest.remove(bound.term());
                 }
             }
             return new Predicate.Between(value(low), value(high));
         }
-        Answer taken = equality == null ? answers.getFirst() : equality;
+        TermPredicate taken = equality == null ? predicates.getFirst() : equality;
         rest.remove(taken.term());
         return taken.predicate();
     }
 
-    private static @Nullable Answer first(List<Answer> answers, Comparator... comparators) {
-        return answers.stream().filter(each -> each.is(comparators)).findFirst().orElse(null);
+    private static @Nullable TermPredicate first(
+            List<TermPredicate> predicates, Comparator... comparators) {
+        return predicates.stream().filter(each -> each.is(comparators)).findFirst().orElse(null);
     }
 
-    private static AttributeValue value(Answer bound) {
+    private static AttributeValue value(TermPredicate bound) {
         return bound.predicate().operands().getFirst();
     }
 
-    private static boolean isOrdered(Answer low, Answer high, KeyAttribute key) {
+    private static boolean isOrdered(TermPredicate low, TermPredicate high, KeyAttribute key) {
         String type = key.type().name();
         return value(low).typeName().equals(type)
                 && value(high).typeName().equals(type)

@@ -80,7 +80,7 @@ final class StatementParser {
         reader.expectKeyword("FROM");
         String table = reader.tableName();
         Optional<String> index = indexName();
-        reader.refuseAlias();
+        reader.rejectAlias();
         Optional<Condition> where = where();
         List<Statement.Order> orders = new ArrayList<>();
         if (reader.takeKeyword("ORDER")) {
@@ -114,7 +114,7 @@ final class StatementParser {
         if (indexName().isPresent()) {
             throw new InvalidArgumentException("This operation is not supported on an index");
         }
-        reader.refuseAlias();
+        reader.rejectAlias();
         return table;
     }
 

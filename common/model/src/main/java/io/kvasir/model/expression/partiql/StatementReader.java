@@ -148,7 +148,7 @@ final class StatementReader {
     }
 
     /// A name after the table's name would be an alias.
-    void refuseAlias() {
+    void rejectAlias() {
         if (peek().isKeyword("AS") || isAtName()) {
             throw new InvalidArgumentException("Aliasing is not supported");
         }

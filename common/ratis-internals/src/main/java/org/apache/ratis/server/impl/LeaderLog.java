@@ -9,7 +9,7 @@ import org.apache.ratis.server.raftlog.segmented.SharedLog;
 /// wait for a reply: it tracks each request, and leaks it if the entry is applied before the
 /// request is registered.
 public final class LeaderLog {
-    public enum Answer {
+    public enum Response {
         APPENDED,
         NOT_LEADING,
         /// The entries of earlier leaders are not all applied yet.
@@ -24,26 +24,26 @@ public final class LeaderLog {
     ///
     /// @param handedOver receives the leader's term immediately before the entry enters the log
     /// @throws IllegalStateException if the log is closed or has failed
-    public static Answer append(
+    public static Response append(
             RaftServer.Division replica, StateMachineLogEntryProto entry, LongConsumer handedOver) {
         RaftServerImpl server = (RaftServerImpl) replica;
         LeaderStateImpl leader;
         synchronized (server) {
             leader = server.getRole().getLeaderState().orElse(null);
             if (leader == null || !server.getInfo().isLeader()) {
-                return Answer.NOT_LEADING;
+                return Response.NOT_LEADING;
             }
             if (!leader.isReady()) {
-                return Answer.NOT_READY;
+                return Response.NOT_READY;
             }
             if (server.isSteppingDown()) {
-                return Answer.TRANSFERRING;
+                return Response.TRANSFERRING;
             }
             long term = leader.getCurrentTerm();
             handedOver.accept(term);
             ((SharedLog) server.getRaftLog()).append(term, entry);
         }
         leader.notifySenders();
-        return Answer.APPENDED;
+        return Response.APPENDED;
     }
 }

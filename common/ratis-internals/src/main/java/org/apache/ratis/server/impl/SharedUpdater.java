@@ -114,7 +114,7 @@ public final class SharedUpdater extends StateMachineUpdater {
     }
 
     /// Schedules the replica's next turn. Never blocks.
-    public static void ask(RaftServer.Division replica) {
+    public static void request(RaftServer.Division replica) {
         ((RaftServerImpl) replica).getState().notifyStateMachineUpdater();
     }
 
@@ -124,7 +124,7 @@ public final class SharedUpdater extends StateMachineUpdater {
     }
 
     /// Runs Ratis's handling of a follower's response, except for the commit index update.
-    public static void answered(RaftServer.Division replica, FollowerInfo follower) {
+    public static void onResponse(RaftServer.Division replica, FollowerInfo follower) {
         ((RaftServerImpl) replica).getTransferLeadership().onFollowerAppendEntriesReply(follower);
     }
 

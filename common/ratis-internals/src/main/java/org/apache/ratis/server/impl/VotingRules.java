@@ -41,8 +41,8 @@ public final class VotingRules {
 
     private static void enableVoting(RaftServerImpl replica) {
         synchronized (replica) {
-            LifeCycle life = (LifeCycle) PrivateMember.REPLICA_LIFE.get(replica);
-            if (life.compareAndTransition(State.STARTING, State.RUNNING)) {
+            LifeCycle lifeCycle = (LifeCycle) PrivateMember.REPLICA_LIFE.get(replica);
+            if (lifeCycle.compareAndTransition(State.STARTING, State.RUNNING)) {
                 replica.getRole().startFollowerState(replica, "may vote");
             }
         }

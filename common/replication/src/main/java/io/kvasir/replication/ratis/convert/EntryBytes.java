@@ -19,7 +19,7 @@ public final class EntryBytes {
     }
 
     public static byte[] of(ByteString bytes) {
-        Taker taker = new Taker(bytes.size());
+        Sink taker = new Sink(bytes.size());
         try {
             UnsafeByteOperations.unsafeWriteTo(bytes, taker);
         } catch (IOException e) {
@@ -28,12 +28,12 @@ public final class EntryBytes {
         return taker.taken();
     }
 
-    private static final class Taker extends ByteOutput {
+    private static final class Sink extends ByteOutput {
         private final int size;
         private byte @Nullable [] array;
         private int filled;
 
-        Taker(int size) {
+        Sink(int size) {
             this.size = size;
         }
 
@@ -56,20 +56,20 @@ public final class EntryBytes {
             if (filled == 0 && length == size) {
                 array = Arrays.copyOfRange(value, offset, offset + length);
             } else {
-                System.arraycopy(value, offset, room(), filled, length);
+                System.arraycopy(value, offset, reserve(), filled, length);
             }
             filled += length;
         }
 
         @Override
         public void write(byte value) {
-            room()[filled++] = value;
+            reserve()[filled++] = value;
         }
 
         @Override
         public void write(ByteBuffer value) {
             int length = value.remaining();
-            value.get(room(), filled, length);
+            value.get(reserve(), filled, length);
             filled += length;
         }
 
@@ -78,7 +78,7 @@ public final class EntryBytes {
             write(value);
         }
 
-        private byte[] room() {
+        private byte[] reserve() {
             byte[] present = array;
             if (present == null) {
                 present = new byte[size];

@@ -41,13 +41,13 @@ final class AppendStream
     private final LongSupplier windowBytes;
 
     /// In-flight requests with entries. Guarded by itself.
-    private final ArrayDeque<Sent> unanswered = new ArrayDeque<>();
+    private final ArrayDeque<Sent> pending = new ArrayDeque<>();
 
     /// The size of `unanswered`. Guarded by it.
-    private long unansweredBytes;
+    private long inFlightBytes;
 
     private final ClientCallStreamObserver<AppendEntriesRequestProto> requests;
-    private volatile boolean answered;
+    private volatile boolean responded;
 
     /// The time since which any response is outstanding; null if none is.
     private volatile @Nullable Long awaitingSinceNanos;
@@ -95,24 +95,24 @@ final class AppendStream
     }
 
     /// The bytes of entries that may be sent now.
-    long roomBytes() {
-        synchronized (unanswered) {
-            return unanswered.size() < (answered ? IN_FLIGHT_MAX : 1) && requests.isReady()
-                    ? Math.max(0, windowBytes.getAsLong() - unansweredBytes)
+    long freeBytes() {
+        synchronized (pending) {
+            return pending.size() < (responded ? IN_FLIGHT_MAX : 1) && requests.isReady()
+                    ? Math.max(0, windowBytes.getAsLong() - inFlightBytes)
                     : 0;
         }
     }
 
     boolean hasUnackedEntries() {
-        synchronized (unanswered) {
-            return !unanswered.isEmpty();
+        synchronized (pending) {
+            return !pending.isEmpty();
         }
     }
 
     /// The first index of the oldest unacknowledged request with entries.
     OptionalLong firstUnacked() {
-        synchronized (unanswered) {
-            Sent first = unanswered.peekFirst();
+        synchronized (pending) {
+            Sent first = pending.peekFirst();
             return first == null ? OptionalLong.empty() : OptionalLong.of(first.firstIndex());
         }
     }
@@ -123,16 +123,16 @@ final class AppendStream
         if (!keepsUp) {
             return Long.MAX_VALUE;
         }
-        synchronized (unanswered) {
-            Sent oldest = unanswered.peekFirst();
+        synchronized (pending) {
+            Sent oldest = pending.peekFirst();
             long waited = oldest == null ? 0 : nowNanos - oldest.atNanos();
             return Math.max(connection.pacer().roundTripNanos(), waited / 2);
         }
     }
 
     boolean isSilent(long nowNanos) {
-        Long asked = awaitingSinceNanos;
-        return asked != null && nowNanos - asked > responseTimeoutNanos;
+        Long requested = awaitingSinceNanos;
+        return requested != null && nowNanos - requested > responseTimeoutNanos;
     }
 
     /// Whether a response to this call reflects the follower's current log.
@@ -142,9 +142,9 @@ final class AppendStream
 
     /// Discards all requests sent before this call id.
     void forget(long call) {
-        synchronized (unanswered) {
-            unanswered.clear();
-            unansweredBytes = 0;
+        synchronized (pending) {
+            pending.clear();
+            inFlightBytes = 0;
             countsFrom = call;
             keepsUp = false;
         }
@@ -169,11 +169,11 @@ final class AppendStream
             return;
         }
         boolean ownCallInFlight;
-        synchronized (unanswered) {
-            ownCallInFlight = !unanswered.isEmpty() && ownCall >= unanswered.getFirst().callId();
-            unanswered.addLast(
+        synchronized (pending) {
+            ownCallInFlight = !pending.isEmpty() && ownCall >= pending.getFirst().callId();
+            pending.addLast(
                     new Sent(call, firstIndex, request.getSerializedSize(), System.nanoTime()));
-            unansweredBytes += request.getSerializedSize();
+            inFlightBytes += request.getSerializedSize();
         }
         // The follower would reject a request that overtakes an earlier one.
         boolean coalesced =
@@ -198,24 +198,24 @@ final class AppendStream
         }
 
         @Override
-        public void answered(AppendEntriesReplyProto reply) {
+        public void onResponse(AppendEntriesReplyProto reply) {
             onNext(reply);
         }
 
         @Override
-        public void unanswered() {
+        public void failPending() {
             appender.defer(() -> appender.sendAgain(AppendStream.this, call, firstIndex));
         }
     }
 
     @Override
     public void onNext(AppendEntriesReplyProto reply) {
-        answered = true;
+        responded = true;
         awaitingSinceNanos = null;
         FollowerInfo follower = appender.getFollower();
         follower.updateLastRpcResponseTime();
         long call = reply.getServerReply().getCallId();
-        long firstIndex = reply.getIsHearbeat() ? RaftLog.INVALID_LOG_INDEX : answered(call);
+        long firstIndex = reply.getIsHearbeat() ? RaftLog.INVALID_LOG_INDEX : responded(call);
         switch (reply.getResult()) {
             case SUCCESS -> succeeded(follower, reply);
             case NOT_LEADER -> appender.defer(() -> appender.onFollowerTerm(reply.getTerm()));
@@ -229,12 +229,12 @@ final class AppendStream
     }
 
     /// @return the first index of the request
-    private long answered(long call) {
-        synchronized (unanswered) {
+    private long responded(long call) {
+        synchronized (pending) {
             long firstIndex = RaftLog.INVALID_LOG_INDEX;
-            while (!unanswered.isEmpty() && unanswered.getFirst().callId() <= call) {
-                Sent sent = unanswered.removeFirst();
-                unansweredBytes -= sent.bytes();
+            while (!pending.isEmpty() && pending.getFirst().callId() <= call) {
+                Sent sent = pending.removeFirst();
+                inFlightBytes -= sent.bytes();
                 firstIndex = sent.firstIndex();
                 connection.pacer().acknowledged(System.nanoTime() - sent.atNanos());
             }

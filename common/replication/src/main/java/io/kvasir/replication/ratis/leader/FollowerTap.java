@@ -99,7 +99,7 @@ public final class FollowerTap implements LeaderState {
     /// Records that a term query of this round returned a term no later than the leader's.
     public void confirmed(long round) {
         confirmedRound = Math.max(confirmedRound, round);
-        taps.answered(this);
+        taps.onResponse(this);
     }
 
     public RaftPeer address() {
@@ -113,7 +113,7 @@ public final class FollowerTap implements LeaderState {
 
     /// Records a response to a snapshot notification from a follower that knows no later leader. It
     /// may respond to nothing else while it installs.
-    void installAnswered() {
+    void onInstallResponse() {
         contactNanos = System.nanoTime();
     }
 
@@ -211,7 +211,7 @@ public final class FollowerTap implements LeaderState {
             contactNanos = System.nanoTime();
             heartbeatPending = false;
             acked(reply.getServerReply().getCallId());
-            taps.answered(this);
+            taps.onResponse(this);
         }
     }
 

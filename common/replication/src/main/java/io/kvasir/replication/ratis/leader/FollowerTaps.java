@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality") // taps and leaderships are compared by identity
 public final class FollowerTaps {
     private final LongSupplier round;
-    private final Runnable onAnswer;
+    private final Runnable onResponse;
     private final Consumer<FollowerInfo> onAppended;
     private final LogConnections connections;
     private final LogReader reader;
@@ -28,17 +28,17 @@ public final class FollowerTaps {
     private volatile Map<RaftPeerId, FollowerTap> live = Map.of();
 
     /// @param round the ReadIndex round that a new request belongs to
-    /// @param onAnswer runs after each response from a live follower
+    /// @param onResponse runs after each response from a live follower
     /// @param onAppended called when a member's match index advances
     public FollowerTaps(
             LongSupplier round,
-            Runnable onAnswer,
+            Runnable onResponse,
             Consumer<FollowerInfo> onAppended,
             LogConnections connections,
             LogReader reader,
             EntryMemory memory) {
         this.round = round;
-        this.onAnswer = onAnswer;
+        this.onResponse = onResponse;
         this.onAppended = onAppended;
         this.connections = connections;
         this.reader = reader;
@@ -87,9 +87,9 @@ public final class FollowerTaps {
         live = Map.of();
     }
 
-    void answered(FollowerTap tap) {
+    void onResponse(FollowerTap tap) {
         if (live.get(tap.peer()) == tap) {
-            onAnswer.run();
+            onResponse.run();
         }
     }
 

@@ -83,7 +83,7 @@ public final class PendingAppends {
     /// Records a failed append. If it was already handed to the log, its outcome stays open.
     public void failed(Append append, String reason, long nowNanos) {
         if (append.term == 0) {
-            end(append, new AppendResult.Refused(reason), nowNanos);
+            end(append, new AppendResult.Rejected(reason), nowNanos);
         } else {
             append.lost(nowNanos);
         }
@@ -111,7 +111,7 @@ public final class PendingAppends {
         endAll(
                 append -> append.term != 0 && append.term < term,
                 append ->
-                        new AppendResult.Refused(
+                        new AppendResult.Rejected(
                                 "term "
                                         + append.term
                                         + " ended without the entry; term "
@@ -141,7 +141,7 @@ public final class PendingAppends {
                 _ -> true,
                 append ->
                         append.term == 0
-                                ? new AppendResult.Refused("the replica was closed")
+                                ? new AppendResult.Rejected("the replica was closed")
                                 : new AppendResult.Unknown("the replica was closed"));
     }
 

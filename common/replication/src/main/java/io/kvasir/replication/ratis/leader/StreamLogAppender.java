@@ -190,7 +190,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     /// @return false if work remains for the appender's thread
     private boolean trySendInline() {
         AppendStream open = stream;
-        if (open == null || open.roomBytes() == 0 || !deferred.isEmpty() || !sending.tryLock()) {
+        if (open == null || open.freeBytes() == 0 || !deferred.isEmpty() || !sending.tryLock()) {
             return false;
         }
         try {
@@ -300,9 +300,11 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         }
         long next = follower.getNextIndex();
         TermIndex previous = getPrevious(next);
-        int room = (int) Math.min(REQUEST_BYTES, open.roomBytes());
+        int remainingBytes = (int) Math.min(REQUEST_BYTES, open.freeBytes());
         List<LogEntryProto> entries =
-                room > 0 && isKnownBefore(next, previous) ? source.from(next, room) : List.of();
+                remainingBytes > 0 && isKnownBefore(next, previous)
+                        ? source.from(next, remainingBytes)
+                        : List.of();
         if (entries.isEmpty() && !due) {
             return false;
         }
@@ -446,7 +448,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     }
 
     /// Handles the response to a heartbeat from [#takeHeartbeat].
-    public void heartbeatAnswered(AppendEntriesReplyProto reply) {
+    public void onHeartbeatResponse(AppendEntriesReplyProto reply) {
         getFollower().updateLastRpcResponseTime();
         switch (reply.getResult()) {
             case SUCCESS -> tap.heartbeatTaken(reply.getFollowerCommit());
@@ -494,7 +496,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         getFollower().updateLastRpcSendTime(false);
         Connection connection = connections.take(getFollower().getPeer().getAddress());
         try {
-            InstallAnswer answer = new InstallAnswer();
+            InstallResponse response = new InstallResponse();
             StreamObserver<InstallSnapshotRequestProto> requests =
                     ClientCalls.asyncBidiStreamingCall(
                             connection
@@ -504,11 +506,11 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
                                                     .getInstallSnapshotMethod(),
                                             CallOptions.DEFAULT.withDeadlineAfter(
                                                     responseTimeoutNanos, TimeUnit.NANOSECONDS)),
-                            answer);
+                            response);
             requests.onNext(newInstallSnapshotNotificationRequest(first));
             requests.onCompleted();
-            installAnswered(
-                    first, answer.reply.get(2 * responseTimeoutNanos, TimeUnit.NANOSECONDS));
+            onInstallResponse(
+                    first, response.reply.get(2 * responseTimeoutNanos, TimeUnit.NANOSECONDS));
         } catch (ExecutionException | TimeoutException e) {
             getFollower().getErrorState().updateErrorCount(true);
             LOG.info("{}: the snapshot notification failed: {}", this, e.toString());
@@ -517,12 +519,12 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         }
     }
 
-    private void installAnswered(TermIndex first, InstallSnapshotReplyProto reply) {
+    private void onInstallResponse(TermIndex first, InstallSnapshotReplyProto reply) {
         FollowerInfo follower = getFollower();
         follower.updateLastRpcResponseTime();
         follower.getErrorState().updateErrorCount(false);
         if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
-            tap.installAnswered();
+            tap.onInstallResponse();
         }
         switch (reply.getResult()) {
             case SUCCESS, SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
@@ -560,7 +562,8 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     }
 
     /// An observer for the single response to a snapshot notification.
-    private static final class InstallAnswer implements StreamObserver<InstallSnapshotReplyProto> {
+    private static final class InstallResponse
+            implements StreamObserver<InstallSnapshotReplyProto> {
         private final CompletableFuture<InstallSnapshotReplyProto> reply =
                 new CompletableFuture<>();
 

@@ -7,7 +7,7 @@ public final class Watchdog {
     private final long repeatNanos;
     private long term;
     private long termNanos;
-    private long toldNanos;
+    private long reportedNanos;
 
     public Watchdog(long electionTimeoutMaxNanos) {
         silenceNanosMax = 2 * electionTimeoutMaxNanos;
@@ -21,15 +21,15 @@ public final class Watchdog {
         if (leadingTerm != term) {
             term = leadingTerm;
             termNanos = nowNanos;
-            toldNanos = nowNanos - repeatNanos;
+            reportedNanos = nowNanos - repeatNanos;
         }
         if (term == 0
                 || silentNanos <= silenceNanosMax
                 || nowNanos - termNanos <= silenceNanosMax
-                || nowNanos - toldNanos < repeatNanos) {
+                || nowNanos - reportedNanos < repeatNanos) {
             return false;
         }
-        toldNanos = nowNanos;
+        reportedNanos = nowNanos;
         return true;
     }
 }

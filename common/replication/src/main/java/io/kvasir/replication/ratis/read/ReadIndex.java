@@ -1,7 +1,7 @@
 package io.kvasir.replication.ratis.read;
 
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicationMetrics;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class ReadIndex {
         void demand(long round, boolean again);
     }
 
-    private record Call(CompletableFuture<FenceResult> future, long startNanos) {}
+    private record Call(CompletableFuture<ReadIndexResult> future, long startNanos) {}
 
     private record Round(
             long number, long term, long index, long deadlineNanos, List<Call> calls) {}
@@ -71,23 +71,23 @@ public final class ReadIndex {
         return round;
     }
 
-    public CompletableFuture<FenceResult> call(long nowNanos) {
+    public CompletableFuture<ReadIndexResult> call(long nowNanos) {
         Call call = new Call(new CompletableFuture<>(), nowNanos);
-        String refused = null;
+        String rejection = null;
         boolean begun = false;
         synchronized (lock) {
             if (leader.readyTerm() == 0) {
-                refused = "not the leader, or not ready";
+                rejection = "not the leader, or not ready";
             } else if (waiting >= CALLS_MAX) {
-                refused = CALLS_MAX + " fences are waiting";
+                rejection = CALLS_MAX + " fences are waiting";
             } else {
                 waiting++;
                 gathering.add(call);
                 begun = confirming.size() < ROUNDS_MAX && begin(nowNanos);
             }
         }
-        if (refused != null) {
-            end(call, new FenceResult.Failed(refused), nowNanos);
+        if (rejection != null) {
+            end(call, new ReadIndexResult.Failed(rejection), nowNanos);
         } else if (begun) {
             advance(nowNanos);
         }
@@ -102,7 +102,7 @@ public final class ReadIndex {
         long number = round + 1;
         confirming.add(new Round(number, term, leader.commitIndex(), nowNanos + waitNanos, calls));
         round = number;
-        metrics.fenceRound(group, calls.size());
+        metrics.barrierRound(group, calls.size());
         return true;
     }
 
@@ -135,7 +135,7 @@ public final class ReadIndex {
 
     private void settle(Round confirmed, long nowNanos) {
         if (leader.readyTerm() != confirmed.term() || confirmed.term() == 0) {
-            end(confirmed, new FenceResult.Failed("leadership was lost"), nowNanos);
+            end(confirmed, new ReadIndexResult.Failed("leadership was lost"), nowNanos);
             return;
         }
         if (leader.appliedIndex() < confirmed.index()) {
@@ -150,7 +150,7 @@ public final class ReadIndex {
                 fail("leadership was lost");
             }
         } else {
-            end(confirmed, new FenceResult.Passed(leader.appliedIndex()), nowNanos);
+            end(confirmed, new ReadIndexResult.Passed(leader.appliedIndex()), nowNanos);
         }
     }
 
@@ -168,7 +168,7 @@ public final class ReadIndex {
         }
         long now = System.nanoTime();
         for (Round one : reached) {
-            end(one, new FenceResult.Passed(index), now);
+            end(one, new ReadIndexResult.Passed(index), now);
         }
     }
 
@@ -193,7 +193,10 @@ public final class ReadIndex {
             leader.demand(wanted, true);
         }
         for (Round one : late) {
-            end(one, new FenceResult.Failed("no majority confirmed the leader in time"), nowNanos);
+            end(
+                    one,
+                    new ReadIndexResult.Failed("no majority confirmed the leader in time"),
+                    nowNanos);
         }
     }
 
@@ -210,7 +213,7 @@ public final class ReadIndex {
             calls = gathering;
             gathering = new ArrayList<>();
         }
-        FenceResult.Failed result = new FenceResult.Failed(reason);
+        ReadIndexResult.Failed result = new ReadIndexResult.Failed(reason);
         long now = System.nanoTime();
         for (Round one : failed) {
             end(one, result, now);
@@ -218,11 +221,11 @@ public final class ReadIndex {
         end(calls, result, now);
     }
 
-    private void end(Round ended, FenceResult result, long nowNanos) {
+    private void end(Round ended, ReadIndexResult result, long nowNanos) {
         end(ended.calls(), result, nowNanos);
     }
 
-    private void end(List<Call> calls, FenceResult result, long nowNanos) {
+    private void end(List<Call> calls, ReadIndexResult result, long nowNanos) {
         synchronized (lock) {
             waiting -= calls.size();
         }
@@ -231,8 +234,8 @@ public final class ReadIndex {
         }
     }
 
-    private void end(Call call, FenceResult result, long nowNanos) {
-        metrics.fenceEnded(group, result, Math.max(0, nowNanos - call.startNanos()));
+    private void end(Call call, ReadIndexResult result, long nowNanos) {
+        metrics.barrierEnded(group, result, Math.max(0, nowNanos - call.startNanos()));
         call.future().complete(result);
     }
 }

@@ -18,7 +18,7 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 /// reports a later term, it falls back to Ratis's heartbeats.
 public final class ReadIndexQueries {
     /// The injection point at which tests drop queries, as they drop Ratis's requests.
-    public static final String ASKING = "ReadIndexQueries.ask";
+    public static final String QUERYING = "ReadIndexQueries.ask";
 
     private final RaftGroupId group;
     private final RaftPeerId self;
@@ -26,7 +26,7 @@ public final class ReadIndexQueries {
     private final TermClient terms;
 
     /// The last round for which a query was sent.
-    private final AtomicLong asked = new AtomicLong();
+    private final AtomicLong requested = new AtomicLong();
 
     public ReadIndexQueries(
             RaftGroupId group, RaftPeerId self, FollowerTaps followers, TermClient terms) {
@@ -39,15 +39,15 @@ public final class ReadIndexQueries {
     /// Does nothing if it was already called for this round.
     ///
     /// @param term a term in which this replica was the leader after the round began
-    public void ask(RaftConfiguration configuration, long term, long round) {
-        if (asked.getAndAccumulate(round, Math::max) >= round) {
+    public void query(RaftConfiguration configuration, long term, long round) {
+        if (requested.getAndAccumulate(round, Math::max) >= round) {
             return;
         }
         Collection<RaftPeer> members = configuration.getCurrentPeers();
         boolean plain =
                 configuration.getPreviousPeers().isEmpty() && configuration.getPeer(self) != null;
         int enough = plain ? members.size() / 2 : Integer.MAX_VALUE;
-        if (ask(term, round, enough, tap -> !plain || isOf(members, tap)) < enough) {
+        if (query(term, round, enough, tap -> !plain || isOf(members, tap)) < enough) {
             followers.demand(round, false);
         }
     }
@@ -57,7 +57,7 @@ public final class ReadIndexQueries {
     }
 
     /// @return the number of followers queried
-    private int ask(long term, long round, int most, Predicate<FollowerTap> eligible) {
+    private int query(long term, long round, int most, Predicate<FollowerTap> eligible) {
         long now = System.nanoTime();
         List<FollowerTap> fastest =
                 followers.live().values().stream()
@@ -68,16 +68,16 @@ public final class ReadIndexQueries {
                         .toList();
         int count = 0;
         for (FollowerTap tap : fastest) {
-            if (count < most && ask(tap, new Callback(tap, term, round))) {
+            if (count < most && query(tap, new Callback(tap, term, round))) {
                 count++;
             }
         }
         return count;
     }
 
-    private boolean ask(FollowerTap tap, Callback callback) {
-        return CodeInjectionForTesting.execute(ASKING, self, tap.peer())
-                || terms.ask(tap.address(), group, callback);
+    private boolean query(FollowerTap tap, Callback callback) {
+        return CodeInjectionForTesting.execute(QUERYING, self, tap.peer())
+                || terms.query(tap.address(), group, callback);
     }
 
     private final class Callback implements TermClient.Callback {
@@ -92,7 +92,7 @@ public final class ReadIndexQueries {
         }
 
         @Override
-        public void answered(long followers) {
+        public void onResponse(long followers) {
             if (followers != TermService.UNKNOWN && followers <= term) {
                 tap.confirmed(round);
             } else {
@@ -102,7 +102,7 @@ public final class ReadIndexQueries {
 
         @Override
         public void late() {
-            ask(term, round, Integer.MAX_VALUE, other -> !other.peer().equals(tap.peer()));
+            query(term, round, Integer.MAX_VALUE, other -> !other.peer().equals(tap.peer()));
         }
     }
 }

@@ -45,7 +45,7 @@ public final class TermClient implements AutoCloseable {
     /// A callback for the result of a query. It must not block.
     public interface Callback {
         /// @param term the follower's term; `TermService.UNKNOWN` if it is unavailable
-        void answered(long term);
+        void onResponse(long term);
 
         /// The response is late and may never come. Called at most once.
         void late();
@@ -76,11 +76,11 @@ public final class TermClient implements AutoCloseable {
     }
 
     /// @return false if the peer cannot be queried now; the callback is then not called
-    public boolean ask(RaftPeer peer, RaftGroupId group, Callback callback) {
+    public boolean query(RaftPeer peer, RaftGroupId group, Callback callback) {
         Link link = link(peer.getAddress());
         if (link == null
-                || !link.ask(
-                        new TermService.Question(group, peer.getId().toByteString()), callback)) {
+                || !link.query(
+                        new TermService.TermQuery(group, peer.getId().toByteString()), callback)) {
             return false;
         }
         watch();
@@ -156,7 +156,7 @@ public final class TermClient implements AutoCloseable {
         private volatile long usedNanos = System.nanoTime();
 
         /// In send order, which is also the order of the responses.
-        private final ArrayDeque<Pending> unanswered = new ArrayDeque<>();
+        private final ArrayDeque<Pending> pending = new ArrayDeque<>();
 
         private @Nullable Stream stream;
         private double latencyNanos;
@@ -173,7 +173,7 @@ public final class TermClient implements AutoCloseable {
             if (isBackingOff(nowNanos)) {
                 return Long.MAX_VALUE;
             }
-            Pending first = unanswered.peek();
+            Pending first = pending.peek();
             return Math.max((long) latencyNanos, first == null ? 0 : nowNanos - first.sinceNanos);
         }
 
@@ -182,9 +182,9 @@ public final class TermClient implements AutoCloseable {
             return until != null && nowNanos - until < 0;
         }
 
-        synchronized boolean ask(TermService.Question question, Callback callback) {
+        synchronized boolean query(TermService.TermQuery query, Callback callback) {
             long now = System.nanoTime();
-            if (isBackingOff(now) || unanswered.size() >= IN_FLIGHT_MAX) {
+            if (isBackingOff(now) || pending.size() >= IN_FLIGHT_MAX) {
                 return false;
             }
             usedNanos = now;
@@ -192,8 +192,8 @@ public final class TermClient implements AutoCloseable {
             if (open == null) {
                 return false;
             }
-            unanswered.add(new Pending(callback, now));
-            open.ask(question);
+            pending.add(new Pending(callback, now));
+            open.query(query);
             return true;
         }
 
@@ -207,10 +207,10 @@ public final class TermClient implements AutoCloseable {
             return stream;
         }
 
-        void answered(Stream from, long term) {
+        void onResponse(Stream from, long term) {
             Pending first;
             synchronized (this) {
-                first = from == stream ? unanswered.poll() : null;
+                first = from == stream ? pending.poll() : null;
                 if (first == null) {
                     return;
                 }
@@ -218,7 +218,7 @@ public final class TermClient implements AutoCloseable {
                 long took = System.nanoTime() - first.sinceNanos;
                 latencyNanos += LATENCY_WEIGHT * (took - latencyNanos);
             }
-            first.callback.answered(term);
+            first.callback.onResponse(term);
         }
 
         void ended(Stream ended, String reason) {
@@ -229,11 +229,11 @@ public final class TermClient implements AutoCloseable {
                 }
                 stream = null;
                 backoffUntilNanos = System.nanoTime() + backoffNanos;
-                lost = List.copyOf(unanswered);
-                unanswered.clear();
+                lost = List.copyOf(pending);
+                pending.clear();
             }
             LOG.debug("the term query stream to {} ended: {}", address, reason);
-            lost.forEach(each -> each.callback.answered(TermService.UNKNOWN));
+            lost.forEach(each -> each.callback.onResponse(TermService.UNKNOWN));
         }
 
         /// @return whether a query is pending
@@ -242,11 +242,11 @@ public final class TermClient implements AutoCloseable {
             boolean open;
             Stream silent = null;
             synchronized (this) {
-                Pending first = unanswered.peek();
+                Pending first = pending.peek();
                 if (first != null && nowNanos - first.sinceNanos > backoffNanos) {
                     silent = stream;
                 }
-                for (Pending each : unanswered) {
+                for (Pending each : pending) {
                     if (nowNanos - each.sinceNanos < LATE_NANOS) {
                         break;
                     }
@@ -255,7 +255,7 @@ public final class TermClient implements AutoCloseable {
                         late.add(each);
                     }
                 }
-                open = !unanswered.isEmpty();
+                open = !pending.isEmpty();
             }
             late.forEach(each -> each.callback.late());
             if (silent != null) {
@@ -273,34 +273,34 @@ public final class TermClient implements AutoCloseable {
 
     private static final class Stream implements StreamObserver<Long> {
         private final Link link;
-        private volatile @Nullable ClientCallStreamObserver<TermService.Question> questions;
+        private volatile @Nullable ClientCallStreamObserver<TermService.TermQuery> queries;
 
         Stream(Link link) {
             this.link = link;
         }
 
         void begin(Channel channel) {
-            questions =
-                    (ClientCallStreamObserver<TermService.Question>)
+            queries =
+                    (ClientCallStreamObserver<TermService.TermQuery>)
                             ClientCalls.asyncBidiStreamingCall(
                                     channel.newCall(TermService.METHOD, CallOptions.DEFAULT), this);
         }
 
         void cancel() {
-            var open = questions;
+            var open = queries;
             if (open != null) {
                 open.cancel("no answer", null);
             }
         }
 
         /// Not thread-safe.
-        void ask(TermService.Question question) {
-            Objects.requireNonNull(questions).onNext(question);
+        void query(TermService.TermQuery query) {
+            Objects.requireNonNull(queries).onNext(query);
         }
 
         @Override
         public void onNext(Long term) {
-            link.answered(this, term);
+            link.onResponse(this, term);
         }
 
         @Override

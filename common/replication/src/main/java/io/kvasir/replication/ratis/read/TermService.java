@@ -26,22 +26,22 @@ public final class TermService {
     public static final long UNKNOWN = -1;
 
     /// @param follower the Ratis peer id of the target replica
-    public record Question(RaftGroupId group, ByteString follower) {}
+    public record TermQuery(RaftGroupId group, ByteString follower) {}
 
     /// Responses are in request order.
-    public static final MethodDescriptor<Question, Long> METHOD =
-            MethodDescriptor.<Question, Long>newBuilder()
+    public static final MethodDescriptor<TermQuery, Long> METHOD =
+            MethodDescriptor.<TermQuery, Long>newBuilder()
                     .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                     .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, "Ask"))
-                    .setRequestMarshaller(new Questions())
+                    .setRequestMarshaller(new TermQueryCodec())
                     .setResponseMarshaller(new Terms())
                     .build();
 
-    private final Predicate<Question> isAdmitted;
+    private final Predicate<TermQuery> isAdmitted;
     private final Supplier<RaftServer> server;
 
     /// @param isAdmitted whether a query is addressed to this replica, and its group is open
-    public TermService(Predicate<Question> isAdmitted, Supplier<RaftServer> server) {
+    public TermService(Predicate<TermQuery> isAdmitted, Supplier<RaftServer> server) {
         this.isAdmitted = isAdmitted;
         this.server = server;
     }
@@ -52,11 +52,11 @@ public final class TermService {
                 .build();
     }
 
-    private StreamObserver<Question> begin(StreamObserver<Long> answers) {
+    private StreamObserver<TermQuery> begin(StreamObserver<Long> responses) {
         return new StreamObserver<>() {
             @Override
-            public void onNext(Question question) {
-                answers.onNext(term(question));
+            public void onNext(TermQuery query) {
+                responses.onNext(term(query));
             }
 
             @Override
@@ -64,39 +64,39 @@ public final class TermService {
 
             @Override
             public void onCompleted() {
-                answers.onCompleted();
+                responses.onCompleted();
             }
         };
     }
 
-    private long term(Question question) {
-        if (!isAdmitted.test(question)) {
+    private long term(TermQuery query) {
+        if (!isAdmitted.test(query)) {
             return UNKNOWN;
         }
         try {
-            return server.get().getDivision(question.group()).getInfo().getCurrentTerm();
+            return server.get().getDivision(query.group()).getInfo().getCurrentTerm();
         } catch (IOException | RuntimeException notHere) {
             return UNKNOWN;
         }
     }
 
     /// The wire format of a query: the group's 16-byte UUID, then the follower's id.
-    private static final class Questions implements MethodDescriptor.Marshaller<Question> {
+    private static final class TermQueryCodec implements MethodDescriptor.Marshaller<TermQuery> {
         @Override
-        public InputStream stream(Question question) {
-            UUID group = question.group().getUuid();
-            byte[] bytes = new byte[2 * Long.BYTES + question.follower().size()];
+        public InputStream stream(TermQuery query) {
+            UUID group = query.group().getUuid();
+            byte[] bytes = new byte[2 * Long.BYTES + query.follower().size()];
             ByteBuffer.wrap(bytes)
                     .putLong(group.getMostSignificantBits())
                     .putLong(group.getLeastSignificantBits());
-            question.follower().copyTo(bytes, 2 * Long.BYTES);
+            query.follower().copyTo(bytes, 2 * Long.BYTES);
             return new ByteArrayInputStream(bytes);
         }
 
         @Override
-        public Question parse(InputStream stream) {
+        public TermQuery parse(InputStream stream) {
             ByteBuffer bytes = ByteBuffer.wrap(read(stream, 2 * Long.BYTES));
-            return new Question(
+            return new TermQuery(
                     RaftGroupId.valueOf(new UUID(bytes.getLong(), bytes.getLong())),
                     ByteString.copyFrom(bytes));
         }

@@ -1,6 +1,6 @@
 package io.kvasir.replication.ratis.storage;
 
-import static io.kvasir.replication.disk.DurableFiles.syncFolder;
+import static io.kvasir.replication.disk.DurableFiles.syncDirectory;
 
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.GroupId;
@@ -102,7 +102,7 @@ public final class GroupFiles {
             Files.createDirectories(journal);
             // A killed server may have left unsynced names, which are trusted from now on.
             for (Path directory : List.of(entries, logs, root, root.resolveSibling("."))) {
-                syncFolder(directory);
+                syncDirectory(directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create the directories of " + root, e);
@@ -318,7 +318,7 @@ public final class GroupFiles {
         try {
             Files.deleteIfExists(mark(group));
             Files.deleteIfExists(entry(group));
-            syncFolder(entries);
+            syncDirectory(entries);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + entry(group), e);
         }
@@ -371,7 +371,7 @@ public final class GroupFiles {
         try {
             if (Files.exists(directory)) {
                 Files.walkFileTree(directory, new Deletion());
-                syncFolder(logs);
+                syncDirectory(logs);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + directory, e);

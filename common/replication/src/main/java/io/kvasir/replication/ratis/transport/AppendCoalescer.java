@@ -42,10 +42,10 @@ public final class AppendCoalescer {
 
     /// A callback that receives a request's result once. It must not block.
     public interface Callback {
-        void answered(AppendEntriesReplyProto reply);
+        void onResponse(AppendEntriesReplyProto reply);
 
         /// There was no response. The follower may or may not have the entries.
-        void unanswered();
+        void failPending();
     }
 
     private final Channel channel;
@@ -53,7 +53,7 @@ public final class AppendCoalescer {
     private final ReplicationMetrics metrics;
     private final Consumer<List<AppendEntriesRequestProto>> flusher;
     private final AtomicBoolean flushing = new AtomicBoolean();
-    private final Map<Long, Callback> unanswered = new HashMap<>();
+    private final Map<Long, Callback> pending = new HashMap<>();
     private List<Numbered<AppendEntriesRequestProto>> unsent = new ArrayList<>();
     private int unsentBytes;
     private long nextNumber;
@@ -77,10 +77,10 @@ public final class AppendCoalescer {
             return false;
         }
         synchronized (this) {
-            if (!hasRoom()) {
+            if (!hasCapacity()) {
                 return false;
             }
-            unanswered.put(nextNumber, callback);
+            pending.put(nextNumber, callback);
             unsent.add(new Numbered<>(nextNumber++, request));
             unsentBytes += bytes;
         }
@@ -97,7 +97,7 @@ public final class AppendCoalescer {
         }
     }
 
-    private boolean hasRoom() {
+    private boolean hasCapacity() {
         if (call == null && System.nanoTime() - backoffUntilNanos >= 0) {
             Call begun = new Call();
             call = begun;
@@ -107,7 +107,7 @@ public final class AppendCoalescer {
         return open != null
                 && open.isReady()
                 && unsentBytes < QUEUED_BYTES_MAX
-                && unanswered.size() < IN_FLIGHT_MAX;
+                && pending.size() < IN_FLIGHT_MAX;
     }
 
     /// Writes the queued requests to the connection, ahead of anything that the groups' own streams
@@ -124,7 +124,7 @@ public final class AppendCoalescer {
     }
 
     private synchronized @Nullable Callback callback(long number) {
-        return unanswered.remove(number);
+        return pending.remove(number);
     }
 
     private void ended(Call which, String reason) {
@@ -135,13 +135,13 @@ public final class AppendCoalescer {
             }
             call = null;
             backoffUntilNanos = System.nanoTime() + BACKOFF_NANOS;
-            lost = List.copyOf(unanswered.values());
-            unanswered.clear();
+            lost = List.copyOf(pending.values());
+            pending.clear();
             unsent.clear();
             unsentBytes = 0;
         }
         LOG.debug("the coalesced append stream to {} ended: {}", channel.authority(), reason);
-        lost.forEach(Callback::unanswered);
+        lost.forEach(Callback::failPending);
     }
 
     private final class Call implements StreamObserver<List<Numbered<AppendEntriesReplyProto>>> {
@@ -168,19 +168,19 @@ public final class AppendCoalescer {
         }
 
         @Override
-        public void onNext(List<Numbered<AppendEntriesReplyProto>> answers) {
-            Burst.run(() -> answers.forEach(this::deliver));
+        public void onNext(List<Numbered<AppendEntriesReplyProto>> responses) {
+            Burst.run(() -> responses.forEach(this::deliver));
         }
 
-        private void deliver(Numbered<AppendEntriesReplyProto> answer) {
-            Callback callback = callback(answer.number());
+        private void deliver(Numbered<AppendEntriesReplyProto> response) {
+            Callback callback = callback(response.number());
             if (callback == null) {
                 return;
             }
-            if (AppendService.isDeclined(answer.message())) {
-                callback.unanswered();
+            if (AppendService.isDeclined(response.message())) {
+                callback.failPending();
             } else {
-                callback.answered(answer.message());
+                callback.onResponse(response.message());
             }
         }
 

@@ -38,14 +38,14 @@ public final class AppendPacer {
     }
 
     /// The last index that a sender holds back, now and at the previous check.
-    private static final class Held {
+    private static final class Deferred {
         private long index;
         private long checkedIndex = Long.MIN_VALUE;
     }
 
     private final Timer timer;
     private final LongSupplier nanoTime;
-    private final Map<Sender, Held> held = new LinkedHashMap<>();
+    private final Map<Sender, Deferred> held = new LinkedHashMap<>();
     private long intervalEndNanos;
     private boolean scheduled;
     private volatile long roundTripNanos;
@@ -81,7 +81,7 @@ public final class AppendPacer {
             }
             schedule(now);
         }
-        held.computeIfAbsent(sender, _ -> new Held()).index = lastIndex;
+        held.computeIfAbsent(sender, _ -> new Deferred()).index = lastIndex;
         return true;
     }
 
@@ -111,8 +111,8 @@ public final class AppendPacer {
 
     /// Whether an entry that was held at the previous check is still not committed.
     private boolean isAnyLate() {
-        for (Map.Entry<Sender, Held> each : held.entrySet()) {
-            Held entries = each.getValue();
+        for (Map.Entry<Sender, Deferred> each : held.entrySet()) {
+            Deferred entries = each.getValue();
             if (each.getKey().commitIndex() < entries.checkedIndex) {
                 return true;
             }

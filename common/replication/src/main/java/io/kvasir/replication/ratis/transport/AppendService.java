@@ -100,7 +100,7 @@ public final class AppendService {
                                             request.getServerRequest().getRaftGroupId()),
                                     () -> append(numbered.number(), request));
             if (!taken) {
-                answer(numbered.number(), DECLINED);
+                respond(numbered.number(), DECLINED);
             }
         }
 
@@ -110,20 +110,20 @@ public final class AppendService {
                         server.get()
                                 .appendEntriesAsync(request)
                                 .whenComplete((reply, failure) ->
-                                        answer(number, failure == null ? reply : DECLINED));
+                                        respond(number, failure == null ? reply : DECLINED));
             } catch (IOException | RuntimeException e) {
                 LOG.debug("entries were not taken", e);
-                answer(number, DECLINED);
+                respond(number, DECLINED);
             }
         }
 
-        private void answer(long number, AppendEntriesReplyProto reply) {
+        private void respond(long number, AppendEntriesReplyProto reply) {
             Burst.gather(sender, new Numbered<>(number, reply));
         }
 
-        private synchronized void send(List<Numbered<AppendEntriesReplyProto>> answers) {
+        private synchronized void send(List<Numbered<AppendEntriesReplyProto>> responses) {
             if (!ended) {
-                leader.onNext(answers);
+                leader.onNext(responses);
             }
         }
 

@@ -81,7 +81,7 @@ public final class HeartbeatService {
 
     private void take(
             List<AppendEntriesRequestProto> heartbeats,
-            StreamObserver<List<AppendEntriesReplyProto>> answer) {
+            StreamObserver<List<AppendEntriesReplyProto>> observer) {
         List<CompletableFuture<@Nullable AppendEntriesReplyProto>> replies =
                 heartbeats.stream()
                         .limit(HEARTBEATS_MAX)
@@ -96,8 +96,8 @@ public final class HeartbeatService {
         }
         var _ =
                 all.whenComplete((_, _) -> {
-                    answer.onNext(given(replies));
-                    answer.onCompleted();
+                    observer.onNext(given(replies));
+                    observer.onCompleted();
                 });
     }
 

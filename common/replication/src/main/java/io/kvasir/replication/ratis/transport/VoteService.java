@@ -37,19 +37,19 @@ public final class VoteService {
             return others;
         }
         ServerCallHandler<RequestVoteRequestProto, RequestVoteReplyProto> votes =
-                ServerCalls.asyncUnaryCall(this::answer);
+                ServerCalls.asyncUnaryCall(this::respond);
         return (ServerCallHandler<Q, A>) votes;
     }
 
-    private void answer(
-            RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> answers) {
+    private void respond(
+            RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> responses) {
         RaftGroupId group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
         try {
-            answers.onNext(VotingRules.vote(server.get().getDivision(group), request));
-            answers.onCompleted();
+            responses.onNext(VotingRules.vote(server.get().getDivision(group), request));
+            responses.onCompleted();
         } catch (IOException | RuntimeException e) {
             LOG.info("{} does not vote: {}", group, e.toString());
-            answers.onError(GrpcUtil.wrapException(e));
+            responses.onError(GrpcUtil.wrapException(e));
         }
     }
 }

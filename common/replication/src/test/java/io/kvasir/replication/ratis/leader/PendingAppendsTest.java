@@ -28,7 +28,7 @@ final class PendingAppendsTest {
     void rejectsAppendThatFailsBeforeLog() {
         PendingAppends.Append append = append(1, 0);
         pending.failed(append, "not the leader", 2);
-        assertThat(append.future().join()).isEqualTo(new AppendResult.Refused("not the leader"));
+        assertThat(append.future().join()).isEqualTo(new AppendResult.Rejected("not the leader"));
     }
 
     @Test
@@ -49,7 +49,7 @@ final class PendingAppendsTest {
         pending.reachedTerm(3);
         assertThat(old.future()).isNotDone();
         pending.reachedTerm(4);
-        assertThat(old.future().join()).isInstanceOf(AppendResult.Refused.class);
+        assertThat(old.future().join()).isInstanceOf(AppendResult.Rejected.class);
         assertThat(now.future()).isNotDone();
         assertThat(unsent.future()).isNotDone();
     }
@@ -77,7 +77,7 @@ final class PendingAppendsTest {
         assertThat(unsent.future()).isNotDone();
         PendingAppends.Append other = append(3, 3);
         pending.close();
-        assertThat(unsent.future().join()).isInstanceOf(AppendResult.Refused.class);
+        assertThat(unsent.future().join()).isInstanceOf(AppendResult.Rejected.class);
         assertThat(other.future().join()).isInstanceOf(AppendResult.Unknown.class);
     }
 }

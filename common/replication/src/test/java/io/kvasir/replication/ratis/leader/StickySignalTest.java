@@ -27,18 +27,18 @@ class StickySignalTest {
     /// Each thread waits for the other's signal, so a lost signal would block both.
     @Test
     void losesNoSignalBetweenCheckAndWait() throws Exception {
-        StickySignal answers = new StickySignal("answers");
+        StickySignal responses = new StickySignal("answers");
         CompletableFuture<Void> other =
                 CompletableFuture.runAsync(() -> {
                     for (int i = 0; i < SIGNALS; i++) {
                         waitFor(signal);
-                        answers.signal();
+                        responses.signal();
                     }
                 });
 
         for (int i = 0; i < SIGNALS; i++) {
             signal.signal();
-            waitFor(answers);
+            waitFor(responses);
         }
 
         other.get();

@@ -2,8 +2,8 @@ package io.kvasir.replication.ratis.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.replication.FenceResult;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicationMetrics;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,112 +50,112 @@ final class ReadIndexTest {
     }
 
     private final Leader leader = new Leader();
-    private final ReadIndex fence =
+    private final ReadIndex barrier =
             new ReadIndex(new GroupId(1), leader, WAIT_NANOS, ReplicationMetrics.NONE);
 
     @Test
     void passesOnlyAfterQuorumConfirmsItsRound() {
-        CompletableFuture<FenceResult> call = fence.call(0);
+        CompletableFuture<ReadIndexResult> call = barrier.call(0);
         assertThat(leader.demanded).containsExactly(1L);
         leader.confirmed = 0;
-        fence.advance(1);
+        barrier.advance(1);
         assertThat(call).isNotDone();
         leader.confirmed = 1;
-        fence.advance(2);
-        assertThat(call.join()).isEqualTo(new FenceResult.Passed(10));
+        barrier.advance(2);
+        assertThat(call.join()).isEqualTo(new ReadIndexResult.Passed(10));
     }
 
     @Test
     void waitsUntilCommitIndexIsApplied() {
         leader.applied = 7;
-        CompletableFuture<FenceResult> call = fence.call(0);
+        CompletableFuture<ReadIndexResult> call = barrier.call(0);
         leader.commit = 50;
         leader.confirmed = 1;
-        fence.advance(1);
+        barrier.advance(1);
         leader.applied = 9;
-        fence.applied(9);
+        barrier.applied(9);
         assertThat(call).isNotDone();
         leader.applied = 10;
-        fence.applied(10);
-        assertThat(call.join()).isEqualTo(new FenceResult.Passed(10));
+        barrier.applied(10);
+        assertThat(call.join()).isEqualTo(new ReadIndexResult.Passed(10));
     }
 
     @Test
     void callsDuringRoundShareNextRound() {
-        CompletableFuture<FenceResult> first = fence.call(0);
-        CompletableFuture<FenceResult> second = fence.call(0);
-        CompletableFuture<FenceResult> third = fence.call(0);
-        CompletableFuture<FenceResult> fourth = fence.call(0);
-        assertThat(fence.round()).isEqualTo(2);
+        CompletableFuture<ReadIndexResult> first = barrier.call(0);
+        CompletableFuture<ReadIndexResult> second = barrier.call(0);
+        CompletableFuture<ReadIndexResult> third = barrier.call(0);
+        CompletableFuture<ReadIndexResult> fourth = barrier.call(0);
+        assertThat(barrier.round()).isEqualTo(2);
         leader.confirmed = 2;
-        fence.advance(1);
+        barrier.advance(1);
         assertThat(first).isDone();
         assertThat(second).isDone();
         assertThat(third).isNotDone();
-        assertThat(fence.round()).isEqualTo(3);
+        assertThat(barrier.round()).isEqualTo(3);
         leader.confirmed = 3;
-        fence.advance(2);
+        barrier.advance(2);
         assertThat(third).isDone();
         assertThat(fourth).isDone();
     }
 
     @Test
     void failsWhenTermChanges() {
-        CompletableFuture<FenceResult> call = fence.call(0);
+        CompletableFuture<ReadIndexResult> call = barrier.call(0);
         leader.term = 5;
         leader.confirmed = 1;
-        fence.advance(1);
-        assertThat(call.join()).isInstanceOf(FenceResult.Failed.class);
+        barrier.advance(1);
+        assertThat(call.join()).isInstanceOf(ReadIndexResult.Failed.class);
     }
 
     @Test
     void failsWithoutLeadership() {
-        CompletableFuture<FenceResult> call = fence.call(0);
-        CompletableFuture<FenceResult> next = fence.call(0);
-        CompletableFuture<FenceResult> gathered = fence.call(0);
-        fence.fail("lost");
-        assertThat(call.join()).isEqualTo(new FenceResult.Failed("lost"));
-        assertThat(next.join()).isEqualTo(new FenceResult.Failed("lost"));
-        assertThat(gathered.join()).isEqualTo(new FenceResult.Failed("lost"));
+        CompletableFuture<ReadIndexResult> call = barrier.call(0);
+        CompletableFuture<ReadIndexResult> next = barrier.call(0);
+        CompletableFuture<ReadIndexResult> gathered = barrier.call(0);
+        barrier.fail("lost");
+        assertThat(call.join()).isEqualTo(new ReadIndexResult.Failed("lost"));
+        assertThat(next.join()).isEqualTo(new ReadIndexResult.Failed("lost"));
+        assertThat(gathered.join()).isEqualTo(new ReadIndexResult.Failed("lost"));
         leader.term = 0;
-        assertThat(fence.call(0).join()).isInstanceOf(FenceResult.Failed.class);
+        assertThat(barrier.call(0).join()).isInstanceOf(ReadIndexResult.Failed.class);
     }
 
     @Test
     void retriesThenTimesOut() {
-        CompletableFuture<FenceResult> call = fence.call(0);
-        fence.tick(WAIT_NANOS / 2);
+        CompletableFuture<ReadIndexResult> call = barrier.call(0);
+        barrier.tick(WAIT_NANOS / 2);
         assertThat(call).isNotDone();
         assertThat(leader.demanded).containsExactly(1L, 1L);
-        fence.tick(WAIT_NANOS);
-        assertThat(call.join()).isInstanceOf(FenceResult.Failed.class);
+        barrier.tick(WAIT_NANOS);
+        assertThat(call.join()).isInstanceOf(ReadIndexResult.Failed.class);
         leader.applied = 0;
-        CompletableFuture<FenceResult> unapplied = fence.call(WAIT_NANOS);
+        CompletableFuture<ReadIndexResult> unapplied = barrier.call(WAIT_NANOS);
         leader.confirmed = 2;
-        fence.advance(WAIT_NANOS + 1);
-        fence.tick(3 * WAIT_NANOS);
-        assertThat(unapplied.join()).isInstanceOf(FenceResult.Failed.class);
+        barrier.advance(WAIT_NANOS + 1);
+        barrier.tick(3 * WAIT_NANOS);
+        assertThat(unapplied.join()).isInstanceOf(ReadIndexResult.Failed.class);
     }
 
     /// No timer runs for the read barriers of a stopped replica.
     @Test
     void completesWhenReplicaStopsDuringConfirmation() {
         leader.applied = 7;
-        CompletableFuture<FenceResult> call = fence.call(0);
+        CompletableFuture<ReadIndexResult> call = barrier.call(0);
         leader.confirmed = 1;
         leader.beforeApplied =
                 () -> {
                     leader.term = 0;
-                    fence.fail("stopped");
+                    barrier.fail("stopped");
                 };
-        fence.advance(1);
+        barrier.advance(1);
         assertThat(call).isDone();
-        assertThat(call.join()).isInstanceOf(FenceResult.Failed.class);
+        assertThat(call.join()).isInstanceOf(ReadIndexResult.Failed.class);
     }
 
     @Test
     void singleMemberPassesAtOnce() {
         leader.confirmed = Long.MAX_VALUE;
-        assertThat(fence.call(0).join()).isEqualTo(new FenceResult.Passed(10));
+        assertThat(barrier.call(0).join()).isEqualTo(new ReadIndexResult.Passed(10));
     }
 }

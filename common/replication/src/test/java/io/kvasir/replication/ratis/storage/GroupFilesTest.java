@@ -17,12 +17,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupFilesTest {
     private static final GroupId GROUP = new GroupId(7);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// A late snapshot must not recreate the record, which would claim that the log exists.
     @Test
     void doesNotUpdateRemovedGroup() {
-        GroupFiles files = new GroupFiles(folder);
+        GroupFiles files = new GroupFiles(directory);
         files.write(GROUP, new Entry(List.of(), 0, Phase.WHOLE));
         assertThat(files.updateIfPresent(GROUP, entry -> entry.with(5, Phase.INSTALLING))).isTrue();
         assertThat(files.read(GROUP)).contains(new Entry(List.of(), 5, Phase.INSTALLING));
@@ -38,9 +38,9 @@ class GroupFilesTest {
     /// One corrupt record must not prevent a node from starting.
     @ParameterizedTest
     @ValueSource(strings = {"", "kvasir-grouq 1\n", "kvasir-group 1\nbase x\nwhole\n"})
-    void distrustsLogWithCorruptRecord(String damaged) throws IOException {
-        GroupFiles files = new GroupFiles(folder);
-        Files.writeString(folder.resolve("group").resolve("7"), damaged);
+    void distrustsLogWithCorruptRecord(String corrupt) throws IOException {
+        GroupFiles files = new GroupFiles(directory);
+        Files.writeString(directory.resolve("group").resolve("7"), corrupt);
         assertThat(files.read(GROUP)).contains(new Entry(List.of(), 0, Phase.DOUBTED));
         assertThat(files.stored()).containsExactly(GROUP);
     }

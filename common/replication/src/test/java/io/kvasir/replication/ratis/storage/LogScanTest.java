@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LogScanTest {
     private static final int ENTRY_BYTES = 5;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// Ratis opens no log with a gap, so the node would not start.
     @Test
@@ -30,7 +30,7 @@ class LogScanTest {
         Path older = segment("log_2-3", 2);
         Path next = segment("log_inprogress_9", 3);
 
-        assertThat(scan().lastIndex(folder, 8, 8)).isEqualTo(11);
+        assertThat(scan().lastIndex(directory, 8, 8)).isEqualTo(11);
 
         assertThat(old).doesNotExist();
         assertThat(older).doesNotExist();
@@ -42,7 +42,7 @@ class LogScanTest {
         Path old = segment("log_0-1", 2);
         segment("log_inprogress_9", 3);
 
-        assertThatThrownBy(() -> scan().lastIndex(folder, 7, 7))
+        assertThatThrownBy(() -> scan().lastIndex(directory, 7, 7))
                 .isInstanceOf(LogCorruptedException.class)
                 .hasMessageContaining("lacks entries 8 to 8");
 
@@ -55,9 +55,9 @@ class LogScanTest {
     void rewritesSegmentWithUnsyncedEntries(long synced, boolean other) throws IOException {
         Path open = segment("log_inprogress_9", 3);
         byte[] bytes = Files.readAllBytes(open);
-        Path before = Files.createLink(folder.resolve("before"), open);
+        Path before = Files.createLink(directory.resolve("before"), open);
 
-        assertThat(scan().lastIndex(folder, 8, synced)).isEqualTo(11);
+        assertThat(scan().lastIndex(directory, 8, synced)).isEqualTo(11);
 
         assertThat(Files.isSameFile(before, open)).isEqualTo(!other);
         assertThat(open).hasBinaryContent(bytes);
@@ -74,7 +74,7 @@ class LogScanTest {
                 StandardOpenOption.APPEND);
 
         LogScan scan = scan();
-        assertThat(scan.lastIndex(folder, 8, synced)).isEqualTo(11);
+        assertThat(scan.lastIndex(directory, 8, synced)).isEqualTo(11);
         assertThat(Files.size(open)).as("before the log is accepted").isGreaterThan(whole.length);
         scan.cutTornEnd();
 
@@ -86,7 +86,7 @@ class LogScanTest {
         Path open = Files.write(segment("log_inprogress_9", 0), new byte[] {0, 'a', 'f'});
 
         LogScan scan = scan();
-        assertThat(scan.lastIndex(folder, 8, 8)).isEqualTo(-1);
+        assertThat(scan.lastIndex(directory, 8, 8)).isEqualTo(-1);
         scan.cutTornEnd();
 
         assertThat(open).isEmptyFile();
@@ -109,7 +109,7 @@ class LogScanTest {
             checksum.update(entry);
             bytes.put(entry).putInt((int) checksum.getValue());
         }
-        Path current = Files.createDirectories(folder.resolve("current"));
+        Path current = Files.createDirectories(directory.resolve("current"));
         return Files.write(current.resolve(name), bytes.array());
     }
 }

@@ -42,12 +42,12 @@ class LogConnectionsTest {
 
     @Test
     void doesNotReuseFailedConnection() {
-        Connection refused = connections.take(ADDRESS);
+        Connection rejected = connections.take(ADDRESS);
         await().until(() ->
-                refused.channel().getState(true) == ConnectivityState.TRANSIENT_FAILURE);
-        connections.giveBack(refused, 0);
-        assertThat(refused.channel().isShutdown()).isTrue();
-        assertThat(connections.take(ADDRESS)).isNotSameAs(refused);
+                rejected.channel().getState(true) == ConnectivityState.TRANSIENT_FAILURE);
+        connections.giveBack(rejected, 0);
+        assertThat(rejected.channel().isShutdown()).isTrue();
+        assertThat(connections.take(ADDRESS)).isNotSameAs(rejected);
     }
 
     @Test

@@ -75,7 +75,7 @@ public final class LeadingPartRun<Q, R> extends RetryLoop {
     /// Unlike other reads, a bulk read is retried when it is throttled.
     @Override
     protected boolean mayRetry(RequestFailure failure) {
-        return RetryRules.mayRetry(failure, RetryRules.Repeat.SAFE);
+        return RetryRules.mayRetry(failure, RetryRules.Idempotency.SAFE);
     }
 
     @Override

@@ -123,7 +123,7 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
 
     @Override
     protected boolean mayRetry(Load load, RequestFailure failure) {
-        return !result.isDone() && RetryRules.mayRetry(failure, RetryRules.Repeat.SAFE);
+        return !result.isDone() && RetryRules.mayRetry(failure, RetryRules.Idempotency.SAFE);
     }
 
     @Override

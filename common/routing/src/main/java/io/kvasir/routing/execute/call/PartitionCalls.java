@@ -295,7 +295,7 @@ public final class PartitionCalls {
 
     /// A shared range read can succeed for some of its callers only.
     private Attempt<ReadResponse> failedIfThrottled(Attempt<ReadResponse> attempt) {
-        return attempt instanceof Attempt.Answered<ReadResponse> part && part.reply().hasError()
+        return attempt instanceof Attempt.Responded<ReadResponse> part && part.reply().hasError()
                 ? new Attempt.Failed<>(failure(part.reply().getError()), false)
                 : attempt;
     }
@@ -341,10 +341,10 @@ public final class PartitionCalls {
             Deadline deadline,
             int left) {
         return reading.thenCompose(attempt -> {
-            if (!(attempt instanceof Attempt.Answered<ReadResponse> answered)) {
+            if (!(attempt instanceof Attempt.Responded<ReadResponse> responded)) {
                 return CompletableFuture.completedFuture(attempt);
             }
-            List<Lock> locks = settledKeys.unsettled(answered.reply());
+            List<Lock> locks = settledKeys.unsettled(responded.reply());
             if (locks.isEmpty()) {
                 return CompletableFuture.completedFuture(attempt);
             }
@@ -357,7 +357,7 @@ public final class PartitionCalls {
                             switch (settlement) {
                                 case HIDE_NOTHING -> CompletableFuture.completedFuture(attempt);
                                 case CARRIED_OUT -> {
-                                    settledKeys.add(answered.reply());
+                                    settledKeys.add(responded.reply());
                                     yield settled(
                                             again.get(), again, settledKeys, deadline, left - 1);
                                 }
@@ -385,19 +385,20 @@ public final class PartitionCalls {
             Duration age, Deadline deadline) {
         ListLocksRequest request =
                 ListLocksRequest.newBuilder().setOlderThanMs(age.toMillis()).build();
-        List<CompletableFuture<List<ListLocksResponse>>> asked = new ArrayList<>();
+        List<CompletableFuture<List<ListLocksResponse>>> requested = new ArrayList<>();
         for (NodeConnection node : nodes.connections()) {
-            asked.add(
+            requested.add(
                     node.send(StorageGrpc.getListLocksMethod(), request, deadline)
                             .thenApply(result ->
                                     result
                                                     instanceof
-                                                    CallResult.Answered<ListLocksResponse> answered
-                                            ? List.of(answered.reply())
+                                                    CallResult.Responded<ListLocksResponse>
+                                                            responded
+                                            ? List.of(responded.reply())
                                             : List.of()));
         }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApply(all -> asked.stream().flatMap(one -> one.join().stream()).toList());
+        return CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
+                .thenApply(all -> requested.stream().flatMap(one -> one.join().stream()).toList());
     }
 
     /// A means of sending a request to a node.
@@ -455,7 +456,7 @@ public final class PartitionCalls {
                                 node.node().id(),
                                 sent.write() ? "write" : "read",
                                 nanoTime.getAsLong() - start,
-                                result instanceof CallResult.Answered<R>);
+                                result instanceof CallResult.Responded<R>);
                     }
                     return toAttempt(partition, node, sent, result);
                 });
@@ -468,8 +469,8 @@ public final class PartitionCalls {
             CallResult<R> result) {
         NodeId node = connection.node().id();
         return switch (result) {
-            case CallResult.Answered<R> answered -> {
-                StorageError error = sent.error().apply(answered.reply());
+            case CallResult.Responded<R> responded -> {
+                StorageError error = sent.error().apply(responded.reply());
                 if (error.getCode() != 0) {
                     yield rejected(partition, node, sent.toLeader(), error);
                 }
@@ -479,7 +480,7 @@ public final class PartitionCalls {
                 if (sent.write()) {
                     recentWrites.add(partition.id());
                 }
-                yield new Attempt.Answered<>(answered.reply());
+                yield new Attempt.Responded<>(responded.reply());
             }
             case CallResult.Failed<R> failed -> {
                 Status.Code code = failed.status().getStatus().getCode();
@@ -519,9 +520,9 @@ public final class PartitionCalls {
     }
 
     /// Learns the leader from a hint. A hint at an unresponsive node is not followed.
-    private boolean learnedLeader(Partition partition, NodeId asked, String hint) {
-        cache.forgetLeader(partition.id(), asked);
-        if (hint.isEmpty() || hint.equals(asked.value())) {
+    private boolean learnedLeader(Partition partition, NodeId requested, String hint) {
+        cache.forgetLeader(partition.id(), requested);
+        if (hint.isEmpty() || hint.equals(requested.value())) {
             return false;
         }
         NodeId named = new NodeId(hint);
@@ -534,9 +535,9 @@ public final class PartitionCalls {
     }
 
     private boolean learnedPartitions(StorageError error) {
-        List<Partition> held =
+        List<Partition> owners =
                 error.getPartitionsList().stream().map(ClusterCodec::fromWire).toList();
-        return !held.isEmpty() && cache.correct(held);
+        return !owners.isEmpty() && cache.correct(owners);
     }
 
     /// Whether the map has changed for this partition, possibly through another request.

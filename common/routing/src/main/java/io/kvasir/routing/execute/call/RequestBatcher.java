@@ -146,7 +146,7 @@ final class RequestBatcher<Q, R> {
         /// The moving average of the time that callers take to send again; 0 if unknown.
         private long returnNanos;
 
-        private void answered(long nowNanos) {
+        private void onResponse(long nowNanos) {
             if (away > 0) {
                 noteReturn(nowNanos);
             }
@@ -154,7 +154,7 @@ final class RequestBatcher<Q, R> {
             awaySinceNanos = nowNanos;
         }
 
-        private void asked(long nowNanos) {
+        private void onRequest(long nowNanos) {
             if (away > 0 && --away == 0) {
                 noteReturn(nowNanos);
             }
@@ -264,7 +264,7 @@ final class RequestBatcher<Q, R> {
                     boolean waitsForNobody = lane.isOpen() && lane.waiting.isEmpty();
                     lane.waiting.add(call);
                     lane.inWave = inWave;
-                    lane.asked(nanoTime.getAsLong());
+                    lane.onRequest(nanoTime.getAsLong());
                     if (waitsForNobody || lane.isComplete()) {
                         // Sent once this thread leaves its batch scope.
                         turn[0] = lane.gather(Integer.MAX_VALUE);
@@ -388,7 +388,7 @@ final class RequestBatcher<Q, R> {
                         if (bug != null) {
                             calls.forEach(call -> call.reply().completeExceptionally(bug));
                         } else {
-                            BatchScope.run(() -> answer(calls, requests, ended));
+                            BatchScope.run(() -> respond(calls, requests, ended));
                         }
                     } finally {
                         // After the responses, so that callers who send again at once join the next
@@ -398,30 +398,30 @@ final class RequestBatcher<Q, R> {
                 });
     }
 
-    private void answer(List<Call<Q, R>> calls, List<Q> requests, Attempt<R> ended) {
-        if (calls.size() == 1 || !(ended instanceof Attempt.Answered<R> answered)) {
+    private void respond(List<Call<Q, R>> calls, List<Q> requests, Attempt<R> ended) {
+        if (calls.size() == 1 || !(ended instanceof Attempt.Responded<R> responded)) {
             calls.forEach(call -> call.reply().complete(ended));
             return;
         }
         List<R> parts;
         try {
-            parts = merger.splitReply(requests, answered.reply());
+            parts = merger.splitReply(requests, responded.reply());
         } catch (RuntimeException bug) {
             calls.forEach(call -> call.reply().completeExceptionally(bug));
             return;
         }
         for (int i = 0; i < calls.size(); i++) {
-            calls.get(i).reply().complete(new Attempt.Answered<>(parts.get(i)));
+            calls.get(i).reply().complete(new Attempt.Responded<>(parts.get(i)));
         }
     }
 
     /// Before completing a batch, expects its callers back in addition to those that wait.
-    private void expectAgain(LaneKey key, Batch<Q, R> answered) {
+    private void expectAgain(LaneKey key, Batch<Q, R> responded) {
         lanes.computeIfPresent(
                 key,
                 (unused, lane) -> {
-                    if (answered.isAwaited(lane)) {
-                        lane.expected = lane.waiting.size() + answered.calls().size();
+                    if (responded.isAwaited(lane)) {
+                        lane.expected = lane.waiting.size() + responded.calls().size();
                     }
                     return lane;
                 });
@@ -441,7 +441,7 @@ final class RequestBatcher<Q, R> {
                     lane.inFlight--;
                     lane.shared &= !shared;
                     if (shared) {
-                        lane.answered(lane.movedNanos);
+                        lane.onResponse(lane.movedNanos);
                     }
                     if (lane.shared || lane.gathering) {
                         return lane;

@@ -56,8 +56,8 @@ public final class RetrySchedule {
             redirects++;
         } else {
             failures++;
-            long asked = failed.failure().retryAfter().toNanos();
-            pause = Math.max(backoff.pauseNanos(failures, random), asked);
+            long requested = failed.failure().retryAfter().toNanos();
+            pause = Math.max(backoff.pauseNanos(failures, random), requested);
         }
         return deadline.timeRemaining(TimeUnit.NANOSECONDS) > pause ? pause : GIVE_UP;
     }

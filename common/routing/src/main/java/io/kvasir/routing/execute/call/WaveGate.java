@@ -35,7 +35,7 @@ final class WaveGate {
     private final Timer timer;
     private final LongSupplier nanoTime;
     private final ThroughputTrials trials;
-    private List<Runnable> held = new ArrayList<>();
+    private List<Runnable> deferred = new ArrayList<>();
 
     /// The requests that have entered and not left, including those that are held.
     private int present;
@@ -69,18 +69,20 @@ final class WaveGate {
         boolean complete;
         synchronized (this) {
             present++;
-            if (held.isEmpty() && !usesWaves()) {
+            if (deferred.isEmpty() && !usesWaves()) {
                 return false;
             }
             callers = Math.max(callers, present);
             if (callers > callersMax) {
                 trials.abandon(nanoTime.getAsLong());
             }
-            held.add(send);
+            deferred.add(send);
             next = wave;
             // A wave that takes twice as long as its callers took before cannot pay off.
             waitNanos =
-                    held.size() == 1 ? Math.min(WAIT_NANOS_MAX, trials.nanosFor(2 * callers)) : 0;
+                    deferred.size() == 1
+                            ? Math.min(WAIT_NANOS_MAX, trials.nanosFor(2 * callers))
+                            : 0;
             complete = completes();
         }
         if (complete) {
@@ -116,7 +118,7 @@ final class WaveGate {
         if (releasing) {
             return false;
         }
-        releasing = !trials.isOn() || held.size() >= callers - callers / STRAGGLERS_PART;
+        releasing = !trials.isOn() || deferred.size() >= callers - callers / STRAGGLERS_PART;
         return releasing;
     }
 
@@ -138,8 +140,8 @@ final class WaveGate {
             if (timeouts == TIMEOUTS_MAX || callers < CALLERS_MIN) {
                 trials.abandon(nanoTime.getAsLong());
             }
-            released = held;
-            held = new ArrayList<>(released.size());
+            released = deferred;
+            deferred = new ArrayList<>(released.size());
             callers = present;
             releasing = false;
             wave++;

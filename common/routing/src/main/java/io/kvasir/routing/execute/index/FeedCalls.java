@@ -24,10 +24,10 @@ public final class FeedCalls {
 
     /// The result of one call.
     public sealed interface Outcome {
-        record Answered(FeedResponse response) implements Outcome {}
+        record Responded(FeedResponse response) implements Outcome {}
 
         /// @param redirected a better target is now known
-        record Refused(boolean redirected) implements Outcome {}
+        record Rejected(boolean redirected) implements Outcome {}
     }
 
     /// The partition that holds a key, according to the cached map.
@@ -43,10 +43,10 @@ public final class FeedCalls {
                 .feed(partition, sent, Deadline.after(SECONDS_MAX, TimeUnit.SECONDS))
                 .thenApply(attempt ->
                         switch (attempt) {
-                            case Attempt.Answered<FeedResponse> answered ->
-                                    new Outcome.Answered(answered.reply());
+                            case Attempt.Responded<FeedResponse> responded ->
+                                    new Outcome.Responded(responded.reply());
                             case Attempt.Failed<FeedResponse> failed ->
-                                    new Outcome.Refused(failed.redirected());
+                                    new Outcome.Rejected(failed.redirected());
                         });
     }
 }

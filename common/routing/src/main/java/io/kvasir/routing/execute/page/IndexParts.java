@@ -189,13 +189,13 @@ public final class IndexParts {
     ///
     /// @param keys the keys of the part that the partition held; fewer than requested after a split
     /// @param last the last pointer evaluated; null if all were read
-    public void answered(Part part, KeyRange keys, ReadResponse reply, @Nullable Bytes last) {
-        KeyRange asked = part.pointers();
+    public void onResponse(Part part, KeyRange keys, ReadResponse reply, @Nullable Bytes last) {
+        KeyRange requested = part.pointers();
         if (!keys.equals(part.keys)) {
-            add(parts.indexOf(part) + 1, behind(part.keys, keys), asked);
+            add(parts.indexOf(part) + 1, behind(part.keys, keys), requested);
             part.keys = keys;
         }
-        part.pointers = last == null ? null : asked.behind(last, backward);
+        part.pointers = last == null ? null : requested.behind(last, backward);
         int items = 0;
         for (PointedItem each : reply.getPointedList()) {
             boolean sent = each.getPassed() && reply.getItemsCount() > 0;

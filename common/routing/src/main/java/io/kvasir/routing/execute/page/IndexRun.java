@@ -26,7 +26,7 @@ final class IndexRun {
     private final PageBuilder page;
     private final IndexParts parts;
     private final CompletableFuture<RangePage> result = new CompletableFuture<>();
-    private int partsAsked;
+    private int partsRequested;
 
     IndexRun(Execution execution, RangeScan scan, LocalIndexRange index, Deadline deadline) {
         this.execution = execution;
@@ -52,7 +52,7 @@ final class IndexRun {
         while (true) {
             List<Part> due = parts.due();
             if (!due.isEmpty()) {
-                ask(due);
+                request(due);
                 return;
             }
             Found found = parts.next();
@@ -68,14 +68,14 @@ final class IndexRun {
         }
     }
 
-    private void ask(List<Part> due) {
-        List<CompletableFuture<PartRead.Answer>> asked =
-                due.stream().map(part -> ask(part, due.size())).toList();
+    private void request(List<Part> due) {
+        List<CompletableFuture<PartRead.Response>> requested =
+                due.stream().map(part -> request(part, due.size())).toList();
         var unused =
-                CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+                CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
                         .thenRun(() -> {
                             for (int i = 0; i < due.size(); i++) {
-                                answered(due.get(i), asked.get(i).join());
+                                onResponse(due.get(i), requested.get(i).join());
                             }
                             if (!result.isDone()) {
                                 step();
@@ -88,7 +88,7 @@ final class IndexRun {
     }
 
     /// @param shares the number of parts that share what is left of the page
-    private CompletableFuture<PartRead.Answer> ask(Part part, int shares) {
+    private CompletableFuture<PartRead.Response> request(Part part, int shares) {
         return new PartRead(
                         execution,
                         scan.options(),
@@ -96,7 +96,7 @@ final class IndexRun {
                         scan.backward(),
                         keys -> read(part, keys, shares),
                         deadline)
-                .run(partsAsked++ > 0);
+                .run(partsRequested++ > 0);
     }
 
     private RangeRead read(Part part, KeyRange keys, int shares) {
@@ -116,20 +116,20 @@ final class IndexRun {
         return scan.read(keys, page.limitLeft(), bytesMax).setLocalIndex(by).build();
     }
 
-    private void answered(Part part, PartRead.Answer answer) {
-        ReadResponse reply = answer.reply();
+    private void onResponse(Part part, PartRead.Response response) {
+        ReadResponse reply = response.reply();
         @Nullable Bytes last =
                 reply.getLastKey().isEmpty() ? null : ItemCodec.fromWire(reply.getLastKey());
         if (reply.getPointedCount() > 0) {
-            page.recordFreshness(answer.partition(), reply);
+            page.recordFreshness(response.partition(), reply);
         } else {
             // Either all remaining keys are in this partition, or it found nothing.
-            page.take(answer.partition(), reply);
+            page.take(response.partition(), reply);
             if (page.isFull()) {
                 result.complete(page.end(Optional.of(Objects.requireNonNull(last))));
                 return;
             }
         }
-        parts.answered(part, answer.part(), reply, last);
+        parts.onResponse(part, response.part(), reply, last);
     }
 }

@@ -19,13 +19,13 @@ import java.util.function.Function;
 /// A read of the first part of a range that one partition holds.
 final class PartRead extends RetryLoop {
     /// @param part the part of the requested range that the partition held
-    record Answer(KeyRange part, Partition partition, ReadResponse reply) {}
+    record Response(KeyRange part, Partition partition, ReadResponse reply) {}
 
     private final ReadOptions options;
     private final KeyRange range;
     private final boolean backward;
     private final Function<KeyRange, RangeRead> read;
-    private final CompletableFuture<Answer> result = new CompletableFuture<>();
+    private final CompletableFuture<Response> result = new CompletableFuture<>();
     private ReadAdmission admission = ReadAdmission.WHOLE_REQUEST;
 
     /// @param backward start with the part that has the last keys
@@ -46,7 +46,7 @@ final class PartRead extends RetryLoop {
 
     /// @param continues an earlier part of the page was admitted, so no throughput limit applies
     /// @return completes with a response or a `RequestFailedException`
-    CompletableFuture<Answer> run(boolean continues) {
+    CompletableFuture<Response> run(boolean continues) {
         admission = continues ? ReadAdmission.CONTINUATION : ReadAdmission.WHOLE_REQUEST;
         attempt();
         return result;
@@ -71,7 +71,7 @@ final class PartRead extends RetryLoop {
                         .build();
         onResponse(
                 execution.calls().read(partition, request, rangeDeadline(0), failures()),
-                response -> result.complete(new Answer(part, partition, response)));
+                response -> result.complete(new Response(part, partition, response)));
     }
 
     @Override

@@ -51,25 +51,25 @@ final class RangeRun {
                                 part -> scan.read(part, page.limitLeft(), page.bytesLeft()).build(),
                                 deadline)
                         .run(!range.equals(scan.range()))
-                        .thenAccept(this::answered)
+                        .thenAccept(this::onResponse)
                         .exceptionally(failure -> {
                             result.completeExceptionally(execution.failure(failure));
                             return null;
                         });
     }
 
-    private void answered(PartRead.Answer answer) {
-        page.take(answer.partition(), answer.reply());
+    private void onResponse(PartRead.Response response) {
+        page.take(response.partition(), response.reply());
         @Nullable Bytes lastKey =
-                answer.reply().getLastKey().isEmpty()
+                response.reply().getLastKey().isEmpty()
                         ? null
-                        : ItemCodec.fromWire(answer.reply().getLastKey());
-        rest = scan.rest(answer.part(), lastKey);
+                        : ItemCodec.fromWire(response.reply().getLastKey());
+        rest = scan.rest(response.part(), lastKey);
         if (page.isFull() && lastKey != null) {
             result.complete(page.end(Optional.of(lastKey)));
         } else if (page.isFull()) {
             throw new IllegalStateException(
-                    "a full page of " + answer.partition().id() + " names no last key");
+                    "a full page of " + response.partition().id() + " names no last key");
         } else {
             step();
         }

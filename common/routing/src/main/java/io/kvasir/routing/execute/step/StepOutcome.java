@@ -9,7 +9,7 @@ import java.util.Optional;
 public sealed interface StepOutcome {
     /// @param reply the response to the part's whole group
     /// @param action the part's own result, in steps that evaluate actions
-    record Answered(TransactResponse reply, Optional<TransactActionResult> action)
+    record Responded(TransactResponse reply, Optional<TransactActionResult> action)
             implements StepOutcome {}
 
     /// @param inDoubt the step may have been applied, or may still be

@@ -13,7 +13,7 @@ import io.kvasir.routing.execute.KeyedRun;
 import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.retry.RetryRules;
-import io.kvasir.routing.retry.RetryRules.Repeat;
+import io.kvasir.routing.retry.RetryRules.Idempotency;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -106,7 +106,7 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
         for (int i = 0; i < group.size(); i++) {
             end(
                     group.get(i),
-                    new StepOutcome.Answered(
+                    new StepOutcome.Responded(
                             reply,
                             i < reply.getActionsCount()
                                     ? Optional.of(reply.getActions(i))
@@ -134,7 +134,7 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
         part.inDoubt |= failure.code().effect() == ErrorCode.Effect.UNKNOWN;
         boolean overCapacity =
                 failure.throttling().filter(each -> each.cause().isCapacity()).isPresent();
-        return !part.scattered && !overCapacity && RetryRules.mayRetry(failure, Repeat.SAFE);
+        return !part.scattered && !overCapacity && RetryRules.mayRetry(failure, Idempotency.SAFE);
     }
 
     @Override

@@ -45,21 +45,21 @@ final class ProtocolRunner {
         try {
             return switch (protocol) {
                 case Protocol.Done<T>(T value) -> CompletableFuture.completedFuture(value);
-                case Protocol.Ask<T> ask ->
+                case Protocol.Send<T> send ->
                         then(
                                 send(
-                                        ask.steps(),
-                                        ask.within() == Within.CLEAN_UP ? cleanUp() : deadline),
-                                ask.following(),
+                                        send.steps(),
+                                        send.within() == Within.CLEAN_UP ? cleanUp() : deadline),
+                                send.following(),
                                 deadline);
                 case Protocol.Read<T> read ->
                         then(execution.read(read.keys(), deadline), read.following(), deadline);
                 case Protocol.Pause<T> pause ->
                         then(pause(pause.failures(), deadline), pause.following(), deadline);
                 case Protocol.Now<T> now -> run(now.following().apply(System.nanoTime()), deadline);
-                case Protocol.Aside<T> aside -> {
-                    var unused = inBackground(aside.aside());
-                    yield run(aside.following(), deadline);
+                case Protocol.Background<T> background -> {
+                    var unused = inBackground(background.background());
+                    yield run(background.following(), deadline);
                 }
                 case Protocol.First<T> first ->
                         then(
@@ -89,9 +89,10 @@ final class ProtocolRunner {
                 });
     }
 
-    private CompletableFuture<List<List<StepOutcome>>> send(List<Step> asked, Deadline deadline) {
-        List<CompletableFuture<List<StepOutcome>>> sent = new ArrayList<>(asked.size());
-        BatchScope.run(() -> asked.forEach(step -> sent.add(steps.send(step, deadline))));
+    private CompletableFuture<List<List<StepOutcome>>> send(
+            List<Step> requested, Deadline deadline) {
+        List<CompletableFuture<List<StepOutcome>>> sent = new ArrayList<>(requested.size());
+        BatchScope.run(() -> requested.forEach(step -> sent.add(steps.send(step, deadline))));
         return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
                 .thenApply(all -> sent.stream().map(CompletableFuture::join).toList());
     }

@@ -67,12 +67,12 @@ class RequestBatcherTest {
                 IntStream.range(0, 9).mapToObj(i -> send(partition(1), i)).toList();
         assertThat(sent).hasSize(RequestBatcher.ALONE_MAX);
 
-        answer(sent.getFirst());
+        respond(sent.getFirst());
         runTimer();
 
         assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(5);
-        sent.subList(1, sent.size()).forEach(RequestBatcherTest::answer);
+        sent.subList(1, sent.size()).forEach(RequestBatcherTest::respond);
         for (int i = 0; i < replies.size(); i++) {
             assertThat(sizes(replies.get(i))).containsExactly(i);
         }
@@ -99,7 +99,7 @@ class RequestBatcherTest {
         });
         assertThat(sent).hasSize(RequestBatcher.ALONE_MAX);
 
-        answer(sent.getFirst());
+        respond(sent.getFirst());
 
         assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
     }
@@ -110,7 +110,7 @@ class RequestBatcherTest {
         shareOneCall();
         sendAll(20, 24);
         nowNanos += 8_000;
-        answer(sent.getLast());
+        respond(sent.getLast());
         assertThat(sent).as("the two that were answered may ask again").hasSize(5);
 
         sendAll(30, 31);
@@ -130,10 +130,10 @@ class RequestBatcherTest {
             int again = 2 * i;
             var _ = send(partition(1), i).thenAccept(_ -> sendAll(again, again + 1));
         }
-        answer(sent.getFirst());
+        respond(sent.getFirst());
         sendAll(30, 34);
 
-        answer(sent.getLast());
+        respond(sent.getLast());
 
         assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 2);
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(6);
@@ -144,14 +144,14 @@ class RequestBatcherTest {
     void lingersForThePreviousReturnTime() {
         shareOneCall();
         nowNanos += 8_000;
-        answer(sent.getLast());
+        respond(sent.getLast());
         assertThat(waits).as("not known yet: as long as the call").containsExactly(8_000L);
         nowNanos += 2_000;
         sendAll(20, 22);
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(2);
 
         nowNanos += 8_000;
-        answer(sent.getLast());
+        respond(sent.getLast());
 
         assertThat(waits.getLast()).as("and a quarter more").isEqualTo(2_500);
     }
@@ -161,14 +161,14 @@ class RequestBatcherTest {
         shareOneCall();
         sendAll(20, 24);
         nowNanos += 8_000_000;
-        answer(sent.getLast());
+        respond(sent.getLast());
         runTimer();
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(4);
         assertThat(waits).hasSize(1);
         nowNanos += 8_000_000;
         sendAll(30, 32);
 
-        answer(sent.getLast());
+        respond(sent.getLast());
 
         assertThat(waits).as("two came back later than is waited for").hasSize(1);
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(2);
@@ -177,13 +177,13 @@ class RequestBatcherTest {
     @Test
     void doesNotLingerAfterASingleRequest() {
         sendAll(0, RequestBatcher.ALONE_MAX + 2);
-        answer(sent.getFirst());
+        respond(sent.getFirst());
         nowNanos += 8_000;
-        answer(sent.getLast());
+        respond(sent.getLast());
         runTimer();
         assertThat(waits).as("the two that shared a call are away").hasSize(1);
 
-        answer(sent.get(1));
+        respond(sent.get(1));
         sendAll(30, 31);
 
         assertThat(waits).hasSize(1);
@@ -194,12 +194,12 @@ class RequestBatcherTest {
     void capsTheLingerAfterASlowCall() {
         shareOneCall();
         nowNanos += TimeUnit.SECONDS.toNanos(10);
-        answer(sent.getLast());
+        respond(sent.getLast());
         assertThat(waits.getLast()).isLessThanOrEqualTo(RequestBatcher.LINGER_NANOS_MAX);
         nowNanos += 4_000_000;
         sendAll(20, 22);
         nowNanos += TimeUnit.SECONDS.toNanos(10);
-        answer(sent.getLast());
+        respond(sent.getLast());
         assertThat(waits.getLast()).isEqualTo(RequestBatcher.LINGER_NANOS_MAX);
         runTimer();
         nowNanos += TimeUnit.SECONDS.toNanos(1);
@@ -215,7 +215,7 @@ class RequestBatcherTest {
     void aLoneCallerWaitsForNoTimer() {
         for (int i = 0; i < 3; i++) {
             var _ = send(partition(1), i);
-            answer(sent.get(i));
+            respond(sent.get(i));
         }
         assertThat(timer).isEmpty();
     }
@@ -242,10 +242,10 @@ class RequestBatcherTest {
         for (int i = 0; i < 7; i++) {
             var _ = closed.send(partition(1), request(i), LATER);
         }
-        answer(closing.getFirst());
+        respond(closing.getFirst());
         var _ = closed.send(partition(1), request(8), LATER);
 
-        answer(closing.getLast());
+        respond(closing.getLast());
 
         assertThat(closing.getLast().request().getOperationsCount()).isEqualTo(1);
     }
@@ -263,16 +263,16 @@ class RequestBatcherTest {
     @Test
     void failureReachesTheWholeBatchAndTheNextProceeds() {
         var replies = IntStream.range(0, 6).mapToObj(i -> send(partition(1), i)).toList();
-        answer(sent.get(0));
+        respond(sent.get(0));
         runTimer();
         Sent together = sent.getLast();
-        Attempt<WriteResponse> refused =
+        Attempt<WriteResponse> rejected =
                 new Attempt.Failed<>(RequestFailure.of(ErrorCode.NOT_LEADER, "gone"), true);
 
-        together.reply().complete(refused);
+        together.reply().complete(rejected);
 
-        assertThat(replies.get(4)).isCompletedWithValue(refused);
-        assertThat(replies.get(5)).isCompletedWithValue(refused);
+        assertThat(replies.get(4)).isCompletedWithValue(rejected);
+        assertThat(replies.get(5)).isCompletedWithValue(rejected);
         runTimer();
         var _ = send(partition(1), 9);
         assertThat(sent.getLast().request()).isEqualTo(request(9));
@@ -287,12 +287,12 @@ class RequestBatcherTest {
         var _ = batcher.send(partition(1), request(3), soon);
         var _ = batcher.send(partition(1), request(4), LATER);
 
-        answer(sent.get(0));
+        respond(sent.get(0));
         runTimer();
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(2);
         assertThat(sent.getLast().deadline()).isEqualTo(soon);
 
-        answer(sent.getLast());
+        respond(sent.getLast());
         runTimer();
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(1);
         assertThat(sent.getLast().deadline()).isEqualTo(LATER);
@@ -307,11 +307,11 @@ class RequestBatcherTest {
         assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(3);
 
-        answer(sent.getLast());
+        respond(sent.getLast());
         runTimer();
         sendAll(10, 12);
         assertThat(sent).as("as if nothing were in flight").hasSize(RequestBatcher.ALONE_MAX + 3);
-        List.copyOf(sent).subList(0, RequestBatcher.ALONE_MAX).forEach(RequestBatcherTest::answer);
+        List.copyOf(sent).subList(0, RequestBatcher.ALONE_MAX).forEach(RequestBatcherTest::respond);
         sendAll(20, 23);
         assertThat(sent)
                 .as("those that end late are not counted twice")
@@ -330,7 +330,7 @@ class RequestBatcherTest {
                         .toList();
         var inTime = send(partition(1), 7);
 
-        answer(sent.getFirst());
+        respond(sent.getFirst());
         runTimer();
 
         assertThat(late)
@@ -338,21 +338,21 @@ class RequestBatcherTest {
                         assertThat(((Attempt.Failed<WriteResponse>) reply.join()).failure().code())
                                 .isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
         assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
-        answer(sent.getLast());
+        respond(sent.getLast());
         assertThat(inTime).isCompleted();
     }
 
     @Test
     void synchronousCompletionsUseBoundedStack() {
         List<CompletableFuture<Attempt<WriteResponse>>> first = new ArrayList<>();
-        Attempt<WriteResponse> refused =
+        Attempt<WriteResponse> rejected =
                 new Attempt.Failed<>(RequestFailure.of(ErrorCode.UNAVAILABLE, "no node"), false);
         RequestBatcher<WriteRequest, WriteResponse> failing =
                 new RequestBatcher<>(
                         new WriteMerger(),
                         (partition, request, deadline) -> {
                             if (first.size() == RequestBatcher.ALONE_MAX) {
-                                return CompletableFuture.completedFuture(refused);
+                                return CompletableFuture.completedFuture(rejected);
                             }
                             first.add(new CompletableFuture<>());
                             return first.getLast();
@@ -366,10 +366,10 @@ class RequestBatcherTest {
             replies.add(failing.send(partition(1), request(i), deadline));
         }
 
-        first.getFirst().complete(refused);
+        first.getFirst().complete(rejected);
 
         assertThat(replies.subList(RequestBatcher.ALONE_MAX, replies.size()))
-                .allSatisfy(reply -> assertThat(reply).isCompletedWithValue(refused));
+                .allSatisfy(reply -> assertThat(reply).isCompletedWithValue(rejected));
     }
 
     @Test
@@ -378,9 +378,9 @@ class RequestBatcherTest {
             assertThat(send(partition(1), i)).isNotDone();
         }
 
-        var refused = (Attempt.Failed<WriteResponse>) send(partition(1), 0).join();
+        var rejected = (Attempt.Failed<WriteResponse>) send(partition(1), 0).join();
 
-        assertThat(refused.failure().throttling().map(Throttling::cause))
+        assertThat(rejected.failure().throttling().map(Throttling::cause))
                 .contains(Throttling.Cause.PARTITION_QUEUE);
     }
 
@@ -393,8 +393,8 @@ class RequestBatcherTest {
         var quiet = batcher.send(partition(1), write("idle"), LATER);
 
         assertThat(sent.getLast().request()).isEqualTo(write("idle"));
-        answer(sent.getLast());
-        assertThat(quiet.resultNow()).isInstanceOf(Attempt.Answered.class);
+        respond(sent.getLast());
+        assertThat(quiet.resultNow()).isInstanceOf(Attempt.Responded.class);
     }
 
     /// @param keyspace four bytes
@@ -488,7 +488,7 @@ class RequestBatcherTest {
     /// Leaves one call with two requests in flight, and no other.
     private void shareOneCall() {
         sendAll(0, RequestBatcher.ALONE_MAX + 2);
-        List.copyOf(sent).forEach(RequestBatcherTest::answer);
+        List.copyOf(sent).forEach(RequestBatcherTest::respond);
         assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(2);
     }
@@ -527,17 +527,17 @@ class RequestBatcherTest {
     }
 
     /// Each operation is answered with the size of its item.
-    private static void answer(Sent one) {
+    private static void respond(Sent one) {
         WriteResponse.Builder reply = WriteResponse.newBuilder().setAppliedIndex(5);
         for (WriteOperation operation : one.request().getOperationsList()) {
             reply.addResults(
                     WriteResult.newBuilder().setNewSizeBytes(operation.getPut().getSizeBytes()));
         }
-        one.reply().complete(new Attempt.Answered<>(reply.build()));
+        one.reply().complete(new Attempt.Responded<>(reply.build()));
     }
 
     private static List<Integer> sizes(CompletableFuture<Attempt<WriteResponse>> reply) {
-        return ((Attempt.Answered<WriteResponse>) reply.join())
+        return ((Attempt.Responded<WriteResponse>) reply.join())
                 .reply().getResultsList().stream().map(WriteResult::getNewSizeBytes).toList();
     }
 

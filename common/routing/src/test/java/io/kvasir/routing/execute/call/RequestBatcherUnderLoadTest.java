@@ -43,30 +43,33 @@ class RequestBatcherUnderLoadTest {
     private final RequestBatcher<WriteRequest, WriteResponse> batcher =
             new RequestBatcher<>(new WriteMerger(), this::call, this::after, () -> nowNanos);
     private long calls;
-    private long answers;
+    private long responses;
 
     @Test
     void closedLoopCallersShareAllCallsEvenIfSomeAreLate() {
         int callers = 32;
         for (int i = 0; i < callers; i++) {
-            after(random.nextLong(CALL_NANOS), this::askForEver);
+            after(random.nextLong(CALL_NANOS), this::requestForever);
         }
 
         run();
 
-        assertThat((double) answers / calls).isGreaterThan(0.8 * callers);
+        assertThat((double) responses / calls).isGreaterThan(0.8 * callers);
     }
 
-    private void askForEver() {
+    private void requestForever() {
         var _ =
-                ask().thenRun(() -> {
-                    boolean late = random.nextInt(20) == 0;
-                    after(random.nextLong(100_000, late ? CALL_NANOS : 300_000), this::askForEver);
-                });
+                request()
+                        .thenRun(() -> {
+                            boolean late = random.nextInt(20) == 0;
+                            after(
+                                    random.nextLong(100_000, late ? CALL_NANOS : 300_000),
+                                    this::requestForever);
+                        });
     }
 
-    private CompletableFuture<Attempt<WriteResponse>> ask() {
-        return batcher.send(PARTITION, WRITE, LATER).whenComplete((_, _) -> answers++);
+    private CompletableFuture<Attempt<WriteResponse>> request() {
+        return batcher.send(PARTITION, WRITE, LATER).whenComplete((_, _) -> responses++);
     }
 
     private CompletableFuture<Attempt<WriteResponse>> call(
@@ -76,7 +79,7 @@ class RequestBatcherUnderLoadTest {
         WriteResponse.Builder response = WriteResponse.newBuilder();
         request.getOperationsList()
                 .forEach(_ -> response.addResults(WriteResult.getDefaultInstance()));
-        after(CALL_NANOS, () -> reply.complete(new Attempt.Answered<>(response.build())));
+        after(CALL_NANOS, () -> reply.complete(new Attempt.Responded<>(response.build())));
         return reply;
     }
 

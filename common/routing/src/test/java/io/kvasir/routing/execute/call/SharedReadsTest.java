@@ -44,7 +44,7 @@ class SharedReadsTest {
             ReadResponse.Builder result,
             CompletableFuture<Attempt<ReadResponse>> reply) {
         void respond() {
-            reply.complete(new Attempt.Answered<>(result.build()));
+            reply.complete(new Attempt.Responded<>(result.build()));
         }
     }
 
@@ -224,7 +224,7 @@ class SharedReadsTest {
             List<CompletableFuture<Attempt<ReadResponse>>> replies) {
         assertThat(replies).allMatch(CompletableFuture::isDone);
         return replies.stream()
-                .map(reply -> ((Attempt.Answered<ReadResponse>) reply.join()).reply())
+                .map(reply -> ((Attempt.Responded<ReadResponse>) reply.join()).reply())
                 .toList();
     }
 

@@ -167,7 +167,7 @@ final class WaveGateTest {
                 busyUntilNanos = Math.max(busyUntilNanos, now) + 5 * MILLI;
                 simulation.scheduleNanos(
                         busyUntilNanos - now,
-                        () -> reply.complete(new Attempt.Answered<>(response)));
+                        () -> reply.complete(new Attempt.Responded<>(response)));
             }
             return reply;
         }

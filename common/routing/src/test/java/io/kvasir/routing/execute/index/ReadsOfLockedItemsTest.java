@@ -132,14 +132,14 @@ class ReadsOfLockedItemsTest {
 
     @Test
     void rangeReadIgnoresNewLocksOnKeysThatItHasCovered() {
-        assertThat(readLockedPages(_ -> "k")).isInstanceOf(Attempt.Answered.class);
+        assertThat(readLockedPages(_ -> "k")).isInstanceOf(Attempt.Responded.class);
         assertThat(cluster.node(1).reads()).hasSize(2);
     }
 
     @Test
     void rangeReadResolvesLocksAgainIfItsPageEndsLater() {
         assertThat(readLockedPages(read -> read == 1 ? "k" : ""))
-                .isInstanceOf(Attempt.Answered.class);
+                .isInstanceOf(Attempt.Responded.class);
         assertThat(cluster.node(1).reads()).hasSize(3);
     }
 

@@ -197,7 +197,8 @@ record BatchGetItemHandler(Core core) implements Operation.Handler<byte[]> {
         return rest.table().value();
     }
 
-    private static void unprocessed(JsonReply reply, String name, KeysOfTable rest, Structure asked)
+    private static void unprocessed(
+            JsonReply reply, String name, KeysOfTable rest, Structure requested)
             throws IOException {
         reply.startObject(name);
         reply.startList("Keys");
@@ -205,10 +206,10 @@ record BatchGetItemHandler(Core core) implements Operation.Handler<byte[]> {
             reply.item(key);
         }
         reply.endList();
-        if (asked.has("ProjectionExpression")) {
-            reply.text("ProjectionExpression", asked.text("ProjectionExpression", ""));
+        if (requested.has("ProjectionExpression")) {
+            reply.text("ProjectionExpression", requested.text("ProjectionExpression", ""));
         }
-        SequencedMap<String, String> placeholders = asked.entries("ExpressionAttributeNames");
+        SequencedMap<String, String> placeholders = requested.entries("ExpressionAttributeNames");
         if (!placeholders.isEmpty()) {
             reply.startObject("ExpressionAttributeNames");
             for (Map.Entry<String, String> entry : placeholders.entrySet()) {
@@ -216,15 +217,15 @@ record BatchGetItemHandler(Core core) implements Operation.Handler<byte[]> {
             }
             reply.endObject();
         }
-        if (asked.has("AttributesToGet")) {
+        if (requested.has("AttributesToGet")) {
             reply.startList("AttributesToGet");
-            for (String attribute : asked.texts("AttributesToGet")) {
+            for (String attribute : requested.texts("AttributesToGet")) {
                 reply.element(attribute);
             }
             reply.endList();
         }
-        if (asked.has("ConsistentRead")) {
-            reply.flag("ConsistentRead", asked.flag("ConsistentRead"));
+        if (requested.has("ConsistentRead")) {
+            reply.flag("ConsistentRead", requested.flag("ConsistentRead"));
         }
         reply.endObject();
     }

@@ -84,7 +84,7 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
     ///
     /// @param key the key of the target item; empty if the statement is rejected
     private record Ready(Optional<Bytes> key, Function<Caller, Supplier<Outcome>> start) {
-        static Ready refused(String table, DynamoDbError error) {
+        static Ready rejected(String table, DynamoDbError error) {
             return new Ready(Optional.empty(), by -> () -> Outcome.failed(table, error));
         }
     }
@@ -143,7 +143,7 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
 
     private Ready ready(Call call, Read read) {
         if (read.statement().isEmpty()) {
-            return Ready.refused("", read.error().orElseThrow());
+            return Ready.rejected("", read.error().orElseThrow());
         }
         Statement statement = read.statement().get();
         try {
@@ -152,7 +152,7 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
                     ? read(call, select, table, read.given())
                     : write(statement, table, read.given());
         } catch (DynamoDbException e) {
-            return Ready.refused(statement.table(), e.error());
+            return Ready.rejected(statement.table(), e.error());
         }
     }
 

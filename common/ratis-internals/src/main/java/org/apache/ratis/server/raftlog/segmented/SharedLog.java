@@ -124,7 +124,7 @@ public final class SharedLog implements RaftLog {
     public void persistMetadata(RaftStorageMetadata metadata) throws IOException {
         try {
             log.persistMetadata(metadata);
-            DurableFiles.syncFolder(directory());
+            DurableFiles.syncDirectory(directory());
         } catch (IOException e) {
             // A closed, possibly deleted, replica sends no responses.
             if (worker.isAlive()) {
@@ -140,11 +140,11 @@ public final class SharedLog implements RaftLog {
     public RaftStorageMetadata loadMetadata() throws IOException {
         RaftStorageMetadata metadata = log.loadMetadata();
         Path directory = directory();
-        DurableFiles.syncFolder(directory);
+        DurableFiles.syncDirectory(directory);
         if (metadata.equals(RaftStorageMetadata.getDefault())) {
             // The log may be new, and so may its directories.
-            DurableFiles.syncFolder(directory.resolve(".."));
-            DurableFiles.syncFolder(directory.resolve("../.."));
+            DurableFiles.syncDirectory(directory.resolve(".."));
+            DurableFiles.syncDirectory(directory.resolve("../.."));
         }
         if (metadata.getTerm() < tombstone.term()) {
             metadata = RaftStorageMetadata.valueOf(tombstone.term(), server.getId());

@@ -195,14 +195,14 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
 
     private Task add(Task task) {
         if (!waiting.offer(task)) {
-            turns.askNow();
-            awaitRoom(task);
+            turns.requestNow();
+            awaitCapacity(task);
         }
-        turns.ask();
+        turns.request();
         return task;
     }
 
-    private void awaitRoom(Task task) {
+    private void awaitCapacity(Task task) {
         boolean interrupted = false;
         while (true) {
             try {
@@ -229,7 +229,7 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
             end();
             return;
         }
-        turns.askNow();
+        turns.requestNow();
         try {
             closed.get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
             purged.get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
@@ -458,7 +458,7 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
         private void delete() {
             try {
                 // Ratis has saved the log's configuration to a file; make that rename durable.
-                DurableFiles.syncFolder(storage.getStorageDir().getCurrentDir().toPath());
+                DurableFiles.syncDirectory(storage.getStorageDir().getCurrentDir().toPath());
                 // The list is ordered newest first; delete the oldest first.
                 for (SegmentFileInfo deleted : List.of(segments.getToDelete()).reversed()) {
                     Files.delete(deleted.getFile(storage).toPath());

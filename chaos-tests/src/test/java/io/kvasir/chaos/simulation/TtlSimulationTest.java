@@ -1,0 +1,53 @@
+package io.kvasir.chaos.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvasir.node.partition.TtlSweep;
+import io.kvasir.node.partition.ttl.TtlKey;
+import io.kvasir.testkit.Seed;
+import io.kvasir.testkit.checker.TtlTimes;
+import io.kvasir.testkit.checker.Verdict;
+import io.kvasir.testkit.simulation.Simulation;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class TtlSimulationTest {
+    @Test
+    void deletesItemsOnlyAfterTheyExpire() {
+        for (long seed = 0; seed < 3; seed++) {
+            assertThat(new TtlRun(new Seed(seed)).run().failures()).as("seed %d", seed).isEmpty();
+        }
+    }
+
+    @Test
+    void deletesItemThatAnEarlierReleaseSweptPast() {
+        SimulatedRegions world = new SimulatedRegions(new Simulation(new Seed(1)));
+        SimulatedRegion region = world.named("a");
+        world.expires = false;
+        world.rounds(20);
+        world.history.write(region, 0, RegionHistory.Kind.EXPIRING);
+        world.history.resolve();
+        world.simulation.runFor(TtlTimes.DELETED_WITHIN);
+        long step = TtlKey.lastOver(region.now().getEpochSecond());
+        region.result(
+                region.controlPlane
+                        .serving()
+                        .getFirst()
+                        .proposer()
+                        .submit((_, _, _) -> List.of(new TtlSweep(step, step).mutation())));
+        assertThat(RegionHistory.has(region, 0)).isTrue();
+
+        world.expires = true;
+        world.rounds(4);
+        assertThat(RegionHistory.has(region, 0)).isFalse();
+    }
+
+    @Test
+    void detectsNodesThatTrustClockOneDayAhead() {
+        assertThat(LongStream.range(0, 10))
+                .anyMatch(seed ->
+                        new TtlRun(new Seed(seed), false).run().verdicts().get("expiry")
+                                instanceof Verdict.Violated);
+    }
+}

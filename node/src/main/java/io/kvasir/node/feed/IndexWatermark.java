@@ -1,0 +1,75 @@
+package io.kvasir.node.feed;
+
+import io.kvasir.model.partition.Epoch;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The version up to which an index reflects one partition's changes, and the readers waiting for
+/// it to advance. Uses no threads or timers: the feeder supplies the time.
+final class IndexWatermark {
+    private final List<Waiter> waiters = new ArrayList<>();
+    private @Nullable Epoch epoch;
+    private long version;
+
+    private record Waiter(
+            Epoch epoch, long version, long untilNanos, CompletableFuture<Boolean> notified) {}
+
+    /// Records that the index reflects all of the partition's changes in this epoch up to a
+    /// version. Progress from other epochs is discarded, because a merge may have added changes.
+    void reached(Epoch now, long shown) {
+        report(
+                () -> {
+                    version = now.equals(epoch) ? Math.max(version, shown) : shown;
+                    epoch = now;
+                },
+                waiter -> !waiter.epoch.equals(now) || isShown(waiter.epoch, waiter.version));
+    }
+
+    /// Completes the waiters whose deadline has passed.
+    void giveUp(long nowNanos) {
+        report(() -> {}, waiter -> waiter.untilNanos - nowNanos <= 0);
+    }
+
+    /// Completes all waiters, because this replica no longer feeds the index.
+    void end() {
+        report(() -> {}, _ -> true);
+    }
+
+    private void report(Runnable change, Predicate<Waiter> isOver) {
+        List<Waiter> over = new ArrayList<>(0);
+        List<Boolean> shown = new ArrayList<>(0);
+        synchronized (this) {
+            change.run();
+            for (Iterator<Waiter> each = waiters.iterator(); each.hasNext(); ) {
+                Waiter waiter = each.next();
+                if (isOver.test(waiter)) {
+                    each.remove();
+                    over.add(waiter);
+                    shown.add(isShown(waiter.epoch, waiter.version));
+                }
+            }
+        }
+        for (int i = 0; i < over.size(); i++) {
+            over.get(i).notified.complete(shown.get(i));
+        }
+    }
+
+    private boolean isShown(Epoch requested, long least) {
+        return requested.equals(epoch) && version >= least;
+    }
+
+    /// @return whether the index reflects the changes; completes on a feed thread, so dependent
+    ///   work must run elsewhere
+    synchronized CompletableFuture<Boolean> reaches(Epoch requested, long least, long untilNanos) {
+        if (isShown(requested, least)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Waiter waiter = new Waiter(requested, least, untilNanos, new CompletableFuture<>());
+        waiters.add(waiter);
+        return waiter.notified;
+    }
+}

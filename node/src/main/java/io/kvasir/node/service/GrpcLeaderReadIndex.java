@@ -1,0 +1,108 @@
+package io.kvasir.node.service;
+
+import com.google.common.util.concurrent.FutureCallback;
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.MoreExecutors;
+import io.grpc.ChannelCredentials;
+import io.grpc.Context;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.replica.LeaderReadIndex;
+import io.kvasir.proto.internal.v1.PassFenceRequest;
+import io.kvasir.proto.internal.v1.PassFenceResponse;
+import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
+import io.kvasir.replication.LogPosition;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A gRPC client that runs ReadIndex at other nodes, with a cached connection to each.
+public final class GrpcLeaderReadIndex implements LeaderReadIndex, AutoCloseable {
+    private static final long RESPONSE_MILLIS_MAX = 2_000;
+    private static final int CONNECTIONS_MAX = 256;
+
+    /// Detects a peer that lost power without closing its connections.
+    private static final long KEEPALIVE_SECONDS = 10;
+
+    private final Function<NodeId, Optional<String>> addresses;
+    private final ClusterIdCheck cluster;
+    private final ChannelCredentials credentials;
+    private final SequencedMap<String, ManagedChannel> connections = new LinkedHashMap<>();
+
+    /// @param addresses resolves a node to its storage service's `host:port`, if known
+    public GrpcLeaderReadIndex(
+            Function<NodeId, Optional<String>> addresses,
+            ClusterIdCheck cluster,
+            ChannelCredentials credentials) {
+        this.addresses = addresses;
+        this.cluster = cluster;
+        this.credentials = credentials;
+    }
+
+    @Override
+    public CompletableFuture<LogPosition> pass(NodeId leader, PartitionId partition) {
+        CompletableFuture<LogPosition> index = new CompletableFuture<>();
+        Optional<String> address = addresses.apply(leader);
+        if (address.isEmpty()) {
+            index.completeExceptionally(
+                    new IllegalStateException("the address of node " + leader + " is unknown"));
+            return index;
+        }
+        // Detach from the current read's context, or gRPC would cancel this call when it ends.
+        Context.ROOT.run(() -> query(address.get(), partition, index));
+        return index;
+    }
+
+    private void query(
+            String address, PartitionId partition, CompletableFuture<LogPosition> index) {
+        Futures.addCallback(
+                ReplicaTransferGrpc.newFutureStub(connection(address))
+                        .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                        .passFence(
+                                PassFenceRequest.newBuilder()
+                                        .setPartition(partition.value())
+                                        .setCluster(cluster.named())
+                                        .build()),
+                new FutureCallback<PassFenceResponse>() {
+                    @Override
+                    public void onSuccess(PassFenceResponse response) {
+                        index.complete(
+                                new LogPosition(response.getTerm(), response.getAppliedIndex()));
+                    }
+
+                    @Override
+                    public void onFailure(Throwable failure) {
+                        index.completeExceptionally(failure);
+                    }
+                },
+                MoreExecutors.directExecutor());
+    }
+
+    private synchronized ManagedChannel connection(String address) {
+        @Nullable ManagedChannel known = connections.get(address);
+        if (known == null) {
+            known =
+                    NettyChannelBuilder.forTarget("dns:///" + address, credentials)
+                            .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                            .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                            .directExecutor()
+                            .build();
+            connections.put(address, known);
+            if (connections.size() > CONNECTIONS_MAX) {
+                connections.pollFirstEntry().getValue().shutdown();
+            }
+        }
+        return known;
+    }
+
+    @Override
+    public synchronized void close() {
+        connections.values().forEach(ManagedChannel::shutdownNow);
+    }
+}

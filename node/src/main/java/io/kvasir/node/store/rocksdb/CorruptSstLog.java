@@ -1,0 +1,105 @@
+package io.kvasir.node.store.rocksdb;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A file beside the database that lists the SST files found corrupt at run time, one name per
+/// line. A compaction that hits one makes the whole database read-only, and would hit it again
+/// after a restart, so the next start must first drop the affected partitions.
+final class CorruptSstLog {
+    private static final Logger LOG = LoggerFactory.getLogger(CorruptSstLog.class);
+
+    /// RocksDB identifies the corrupt file by its path in the error message.
+    private static final Pattern TABLE = Pattern.compile("(\\d+\\.sst)");
+
+    private final Path file;
+    private final Path database;
+    private final Set<String> tables = new HashSet<>();
+
+    /// @param database the directory of the SST files
+    CorruptSstLog(Path file, Path database) throws IOException {
+        this.file = file;
+        this.database = database;
+        if (Files.exists(file)) {
+            tables.addAll(Files.readAllLines(file));
+        }
+    }
+
+    /// Durably records the file that the error names.
+    synchronized void note(RocksDBException corruption) {
+        Matcher name = TABLE.matcher(String.valueOf(corruption.getMessage()));
+        if (!name.find() || tables.contains(name.group(1))) {
+            return;
+        }
+        Set<String> corrupt = namesOf(name.group(1));
+        tables.addAll(corrupt);
+        LOG.error(
+                "damaged SST files: {}; their partitions will be quarantined at the next start",
+                corrupt);
+        try (FileChannel channel =
+                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            ByteBuffer lines = StandardCharsets.UTF_8.encode(String.join("\n", corrupt) + "\n");
+            while (lines.hasRemaining()) {
+                channel.write(lines);
+            }
+            channel.force(true);
+        } catch (IOException e) {
+            LOG.error("cannot record the damaged SST files in {}", file, e);
+        }
+    }
+
+    /// Finds all hard links to a file, because both halves of a split initially share their files.
+    private Set<String> namesOf(String table) {
+        Set<String> names = new TreeSet<>(Set.of(table));
+        Path corrupt = database.resolve(table);
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(database, "*.sst")) {
+            for (Path each : all) {
+                if (isSame(each, corrupt)) {
+                    names.add(String.valueOf(each.getFileName()));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn("cannot search for hard links to {}", corrupt, e);
+        }
+        return names;
+    }
+
+    private static boolean isSame(Path one, Path other) throws IOException {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (NoSuchFileException e) {
+            return false; // compactions delete tables meanwhile
+        }
+    }
+
+    synchronized Set<String> tables() {
+        return Set.copyOf(tables);
+    }
+
+    /// Empties the list, once its files are gone from the database.
+    synchronized void clear() {
+        tables.clear();
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + file, e);
+        }
+    }
+}

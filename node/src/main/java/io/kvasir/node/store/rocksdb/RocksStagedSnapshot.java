@@ -1,0 +1,124 @@
+package io.kvasir.node.store.rocksdb;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.node.store.StagedSnapshot;
+import io.kvasir.node.store.StoreException;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileWriter;
+
+/// A `StagedSnapshot` that writes SST files, which `commit` ingests into a new column family.
+final class RocksStagedSnapshot implements StagedSnapshot {
+    private static final long FILE_BYTES_MAX = 64L << 20;
+
+    /// Snapshots leave this share of the disk free, but at most `DISK_FREE_BYTES`.
+    private static final double DISK_FREE_MIN = 0.02;
+
+    private static final long DISK_FREE_BYTES = 1L << 30;
+
+    private final Path directory;
+    private final Consumer<List<String>> ingest;
+    private final Options options;
+    private final EnvOptions environment = new EnvOptions();
+    private final List<String> files = new ArrayList<>();
+    private @Nullable SstFileWriter writer;
+    private long fileBytes;
+
+    /// @param options is closed together with this object
+    /// @param ingest durably makes the files the partition's contents
+    RocksStagedSnapshot(Path directory, Options options, Consumer<List<String>> ingest) {
+        this.directory = directory;
+        this.options = options;
+        this.ingest = ingest;
+        try {
+            RocksNodeStore.deleteTree(directory);
+            Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw new StoreException("cannot prepare " + directory, e);
+        }
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) throws IOException {
+        try {
+            SstFileWriter file = writer == null ? nextFile() : writer;
+            file.put(key.array(), value.array());
+            fileBytes += key.length() + value.length();
+            if (fileBytes >= FILE_BYTES_MAX) {
+                finishFile();
+            }
+        } catch (RocksDBException e) {
+            throw new StoreException("cannot write a snapshot to " + directory, e);
+        }
+    }
+
+    private SstFileWriter nextFile() throws RocksDBException, IOException {
+        requireFreeSpace();
+        SstFileWriter next = new SstFileWriter(environment, options);
+        String file = directory.resolve(files.size() + ".sst").toString();
+        next.open(file);
+        files.add(file);
+        writer = next;
+        fileBytes = 0;
+        return next;
+    }
+
+    /// A snapshot that filled the disk would stop every replica on it.
+    private void requireFreeSpace() throws IOException {
+        FileStore disk = Files.getFileStore(directory);
+        long free = disk.getUsableSpace();
+        long reserve = Math.min(DISK_FREE_BYTES, (long) (disk.getTotalSpace() * DISK_FREE_MIN));
+        long needed = FILE_BYTES_MAX + reserve;
+        if (free < needed) {
+            throw new IOException(
+                    "a snapshot needs %,d free bytes on the disk of %s, which has %,d"
+                            .formatted(needed, directory, free));
+        }
+    }
+
+    private void finishFile() throws RocksDBException {
+        SstFileWriter last = writer;
+        if (last != null) {
+            last.finish();
+            last.close();
+            writer = null;
+        }
+    }
+
+    @Override
+    public void commit() {
+        try {
+            finishFile();
+        } catch (RocksDBException e) {
+            throw new StoreException("cannot finish the snapshot in " + directory, e);
+        }
+        if (files.isEmpty()) {
+            throw new IllegalStateException("cannot commit an empty snapshot");
+        }
+        ingest.accept(files);
+    }
+
+    @Override
+    public void close() {
+        if (writer != null) {
+            writer.close();
+            writer = null;
+        }
+        options.close();
+        environment.close();
+        try {
+            RocksNodeStore.deleteTree(directory);
+        } catch (IOException e) {
+            throw new StoreException("cannot remove " + directory, e);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.kvasir.node.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.proto.internal.v1.PullReplicaRequest;
+import io.kvasir.proto.internal.v1.ReplicaChunk;
+import io.kvasir.proto.internal.v1.ReplicaHeader;
+import io.kvasir.proto.internal.v1.ReplicaRecords;
+import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
+import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.runtime.rpc.RpcServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class OutgoingSnapshotTest {
+    private static final int CHUNKS = 100;
+    private static final int CHUNK_BYTES = 100_000;
+    private static final long COPY = 7;
+    private static final int BREAKS = 3;
+
+    private final AtomicInteger copies = new AtomicInteger();
+
+    /// The source keeps the transfer resumable for the given time.
+    private final class Source extends ReplicaTransferGrpc.ReplicaTransferImplBase {
+        private final long keptNanos;
+        private volatile OutgoingSnapshot snapshot;
+
+        Source(long keptNanos) {
+            this.keptNanos = keptNanos;
+        }
+
+        @Override
+        public void pullReplica(PullReplicaRequest request, StreamObserver<ReplicaChunk> observer) {
+            var receiver = (ServerCallStreamObserver<ReplicaChunk>) observer;
+            if (request.getCopy() != 0) {
+                if (!snapshot.resume(receiver, request.getChunksTaken())) {
+                    observer.onError(Status.NOT_FOUND.asRuntimeException());
+                }
+                return;
+            }
+            copies.incrementAndGet();
+            OutgoingSnapshot begun = new OutgoingSnapshot(COPY, receiver, keptNanos);
+            snapshot = begun;
+            Thread.ofVirtual()
+                    .start(() -> {
+                        boolean whole = begun.send(header());
+                        for (int i = 0; i < CHUNKS && whole; i++) {
+                            whole = begun.send(chunk(i));
+                        }
+                        if (whole) {
+                            begun.end().onCompleted();
+                        }
+                    });
+        }
+    }
+
+    private static ReplicaChunk header() {
+        return ReplicaChunk.newBuilder().setHeader(ReplicaHeader.newBuilder().setIndex(1)).build();
+    }
+
+    private static ReplicaChunk chunk(int number) {
+        return ReplicaChunk.newBuilder()
+                .setRecords(
+                        ReplicaRecords.newBuilder()
+                                .setChecksum(number)
+                                .addValues(ByteString.copyFrom(new byte[CHUNK_BYTES])))
+                .build();
+    }
+
+    /// A TCP proxy that breaks its first connections after a number of bytes.
+    private static final class BadLine implements AutoCloseable {
+        private final ServerSocket listener;
+        private final int to;
+        private final int bytesMax;
+        private int connections;
+
+        BadLine(int to, int bytesMax) throws IOException {
+            this.to = to;
+            this.bytesMax = bytesMax;
+            listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+            Thread.ofVirtual().start(this::accept);
+        }
+
+        int port() {
+            return listener.getLocalPort();
+        }
+
+        private void accept() {
+            while (!listener.isClosed()) {
+                try {
+                    Socket receiver = listener.accept();
+                    Socket source = new Socket(InetAddress.getLoopbackAddress(), to);
+                    Thread.ofVirtual().start(() -> pass(receiver, source, Integer.MAX_VALUE));
+                    int most = ++connections > BREAKS ? Integer.MAX_VALUE : bytesMax;
+                    Thread.ofVirtual().start(() -> pass(source, receiver, most));
+                } catch (IOException e) {
+                    return;
+                }
+            }
+        }
+
+        private static void pass(Socket from, Socket to, int bytesMax) {
+            try (from;
+                    to;
+                    InputStream in = from.getInputStream();
+                    OutputStream out = to.getOutputStream()) {
+                byte[] buffer = new byte[8_192];
+                int passed = 0;
+                for (int read = in.read(buffer);
+                        read >= 0 && passed < bytesMax;
+                        read = in.read(buffer)) {
+                    out.write(buffer, 0, read);
+                    passed += read;
+                }
+            } catch (IOException e) {
+                // One side is gone, and so is the other now.
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            listener.close();
+        }
+    }
+
+    private List<Long> pull(long keptNanos) throws Exception {
+        List<Long> taken = new ArrayList<>();
+        try (RpcServer source =
+                        RpcServer.start("127.0.0.1", 0, List.of(new Source(keptNanos)), List.of());
+                BadLine line = new BadLine(source.port(), CHUNKS * CHUNK_BYTES / (BREAKS + 2))) {
+            new GrpcSnapshotSource(
+                            _ -> Optional.of("127.0.0.1:" + line.port()),
+                            new ClusterIdCheck(Optional.empty()),
+                            TlsMaterial.PLAIN_TEXT)
+                    .pull(
+                            new NodeId("source"),
+                            new PartitionId(1),
+                            0,
+                            chunk -> {
+                                if (chunk.hasRecords()) {
+                                    taken.add(chunk.getRecords().getChecksum());
+                                }
+                            });
+        }
+        return taken;
+    }
+
+    @Test
+    void resumesTransferAfterConnectionLoss() throws Exception {
+        List<Long> taken = pull(TimeUnit.MINUTES.toNanos(1));
+        assertThat(taken).hasSize(CHUNKS).isSorted().doesNotHaveDuplicates();
+        assertThat(copies).hasValue(1);
+    }
+
+    @Test
+    void failsAtOnceWhenTransferHasExpired() {
+        assertThatThrownBy(() -> pull(0)).isInstanceOf(IOException.class);
+    }
+}
