@@ -17,6 +17,7 @@
     <module>common/model</module>
     <module>proto</module>
     <module>common/certificates</module>
+    <module>common/codec</module>
     <module>common/runtime</module>
     <module>common/access</module>
     <module>common/ratis-internals</module>
@@ -110,6 +111,7 @@
     <dependencies>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-proto</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-access</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-ratis-internals</artifactId><version>${project.version}</version></dependency>

@@ -7,7 +7,7 @@
     <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>kvasir-proto</artifactId>
-  <description>The wire format and its one mapping to the model.</description>
+  <description>The protocols and the classes generated from them.</description>
 
   <properties>
     <!-- Part of what a user program links against. -->
@@ -20,11 +20,9 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-model</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
 
   <build>
@@ -52,15 +50,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- -Dclient builds only the client's artifacts. -->
-      <id>tests</id>
-      <activation><property><name>!client</name></property></activation>
-      <dependencies>
-        <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-certificates</artifactId><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

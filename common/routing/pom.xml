@@ -18,7 +18,7 @@
 
   <dependencies>
     <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-proto</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
   </dependencies>

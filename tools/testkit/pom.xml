@@ -18,7 +18,7 @@
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-model</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId></dependency>
-    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-proto</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.jgrapht</groupId><artifactId>jgrapht-core</artifactId></dependency>
