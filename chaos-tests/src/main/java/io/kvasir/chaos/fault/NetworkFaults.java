@@ -45,8 +45,8 @@ final class NetworkFaults {
             case TIMED_FOLLOWER_CUT -> link(aim.leaderAndFollower());
             case HALVES -> halves();
             case BRIDGE -> bridge();
-            case DEAF_LEADER -> oneWay(aim.leader(), /* hears= */ false);
-            case MUTE_LEADER -> oneWay(aim.leader(), /* hears= */ true);
+            case DEAF_LEADER -> oneWay(aim.leader(), /* receives= */ false);
+            case MUTE_LEADER -> oneWay(aim.leader(), /* receives= */ true);
             case CLIENTS_ONLY -> clientsOnly(aim.leader());
             case PEERS_ONLY -> peersOnly(aim.leader());
             case CONTROL_CUT_OFF -> controlCutOff();
@@ -106,7 +106,7 @@ final class NetworkFaults {
         ServerProcess middle = aim.node();
         List<ServerProcess> ends = aim.nodesBut(middle);
         return fault(
-                ProcessFaults.names(ends) + "; " + middle.name() + " hears all",
+                ProcessFaults.names(ends) + "; " + middle.name() + " receives from all",
                 () ->
                         ends.forEach(one ->
                                 ends.forEach(other -> {
