@@ -88,7 +88,7 @@ public class TransactionRun extends TransactionScenario {
                                 pick(random, 0.15), pick(random, 0.15), pick(random, 0.1)),
                         pick(random, 0.06),
                         pick(random, 0.6),
-                        (long) pick(random, SECOND_NANOS));
+                        (long) pick(random, (double) SECOND_NANOS));
         return new TransactionRun(seed, faults, true, FEW_KEYS, CLIENTS);
     }
 
