@@ -92,7 +92,8 @@ public final class MembershipFaults {
         List<String> regions = List.copyOf(clients.keySet());
         Findings found = new Findings();
         ReplicatedTable table = new ReplicatedTable(name, clients, recorder, untilNanos, found);
-        Scenario scenario = new Scenario(table, links, regions, seed.random(name));
+        MembershipScenario scenario =
+                new MembershipScenario(table, links, regions, seed.random(name));
         try {
             scenario.createTable(kind);
             if (inject(kind, name, scenario, untilNanos)) {
@@ -114,7 +115,8 @@ public final class MembershipFaults {
     }
 
     /// @return false if the time is up; even the shortest run injects one fault
-    private boolean inject(FaultKind kind, String table, Scenario scenario, long untilNanos)
+    private boolean inject(
+            FaultKind kind, String table, MembershipScenario scenario, long untilNanos)
             throws InterruptedException, TimeoutException {
         cutting.lockInterruptibly();
         try {

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /// The steps of one membership fault: it cuts links, changes the replicas, and heals the links.
-final class Scenario {
+final class MembershipScenario {
     private static final long CUT_MILLIS_MAX = 8_000;
     private static final long PAUSE_MILLIS_MAX = 2_000;
 
@@ -32,7 +32,8 @@ final class Scenario {
     private final String second;
     private final String third;
 
-    Scenario(ReplicatedTable table, LinkFaults links, List<String> all, RandomGenerator random) {
+    MembershipScenario(
+            ReplicatedTable table, LinkFaults links, List<String> all, RandomGenerator random) {
         this.table = table;
         this.links = links;
         this.random = random;
