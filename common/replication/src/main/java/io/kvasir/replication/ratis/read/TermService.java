@@ -1,9 +1,7 @@
 package io.kvasir.replication.ratis.read;
 
-import java.io.ByteArrayInputStream;
+import io.kvasir.replication.ratis.transport.ArrayMarshaller;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -81,49 +79,44 @@ public final class TermService {
     }
 
     /// The wire format of a query: the group's 16-byte UUID, then the follower's id.
-    private static final class TermQueryCodec implements MethodDescriptor.Marshaller<TermQuery> {
+    private static final class TermQueryCodec implements ArrayMarshaller<TermQuery> {
         @Override
-        public InputStream stream(TermQuery query) {
+        public byte[] encode(TermQuery query) {
             UUID group = query.group().getUuid();
             byte[] bytes = new byte[2 * Long.BYTES + query.follower().size()];
             ByteBuffer.wrap(bytes)
                     .putLong(group.getMostSignificantBits())
                     .putLong(group.getLeastSignificantBits());
             query.follower().copyTo(bytes, 2 * Long.BYTES);
-            return new ByteArrayInputStream(bytes);
+            return bytes;
         }
 
         @Override
-        public TermQuery parse(InputStream stream) {
-            ByteBuffer bytes = ByteBuffer.wrap(read(stream, 2 * Long.BYTES));
+        public TermQuery decode(byte[] message) {
+            ByteBuffer bytes = wrap(message, 2 * Long.BYTES);
             return new TermQuery(
                     RaftGroupId.valueOf(new UUID(bytes.getLong(), bytes.getLong())),
                     ByteString.copyFrom(bytes));
         }
     }
 
-    private static final class Terms implements MethodDescriptor.Marshaller<Long> {
+    private static final class Terms implements ArrayMarshaller<Long> {
         @Override
-        public InputStream stream(Long term) {
-            return new ByteArrayInputStream(ByteBuffer.allocate(Long.BYTES).putLong(term).array());
+        public byte[] encode(Long term) {
+            return ByteBuffer.allocate(Long.BYTES).putLong(term).array();
         }
 
         @Override
-        public Long parse(InputStream stream) {
-            return ByteBuffer.wrap(read(stream, Long.BYTES)).getLong();
+        public Long decode(byte[] message) {
+            return wrap(message, Long.BYTES).getLong();
         }
     }
 
-    private static byte[] read(InputStream stream, int bytesMin) {
-        try {
-            byte[] bytes = stream.readAllBytes();
-            if (bytes.length < bytesMin) {
-                throw new IllegalArgumentException(
-                        "the message has " + bytes.length + " bytes; the minimum is " + bytesMin);
-            }
-            return bytes;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static ByteBuffer wrap(byte[] message, int bytesMin) {
+        if (message.length < bytesMin) {
+            throw new IllegalArgumentException(
+                    "the message has " + message.length + " bytes; the minimum is " + bytesMin);
         }
+        return ByteBuffer.wrap(message);
     }
 }

@@ -2,8 +2,6 @@ package io.kvasir.replication.ratis.transport;
 
 import com.google.errorprone.annotations.Immutable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +15,9 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.SharedThreads;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.ExtensionRegistryLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -132,32 +132,29 @@ public final class HeartbeatService {
 
     @Immutable
     private record Delimited<M extends MessageLite>(@SuppressWarnings("Immutable") Parser<M> parser)
-            implements MethodDescriptor.Marshaller<List<M>> {
+            implements ArrayMarshaller<List<M>> {
         @Override
-        public InputStream stream(List<M> messages) {
-            try (ByteString.Output out = ByteString.newOutput()) {
-                for (M each : messages) {
-                    each.writeDelimitedTo(out);
-                }
-                return out.toByteString().newInput();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+        public byte[] encode(List<M> messages) throws IOException {
+            byte[] bytes =
+                    new byte
+                            [messages.stream()
+                                    .mapToInt(CodedOutputStream::computeMessageSizeNoTag)
+                                    .sum()];
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            for (M each : messages) {
+                out.writeMessageNoTag(each);
             }
+            return bytes;
         }
 
         @Override
-        public List<M> parse(InputStream in) {
-            try {
-                List<M> messages = new ArrayList<>();
-                for (M each = parser.parseDelimitedFrom(in);
-                        each != null;
-                        each = parser.parseDelimitedFrom(in)) {
-                    messages.add(each);
-                }
-                return messages;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+        public List<M> decode(byte[] bytes) throws IOException {
+            CodedInputStream in = CodedInputStream.newInstance(bytes);
+            List<M> messages = new ArrayList<>();
+            while (!in.isAtEnd()) {
+                messages.add(in.readMessage(parser, ExtensionRegistryLite.getEmptyRegistry()));
             }
+            return messages;
         }
     }
 }
