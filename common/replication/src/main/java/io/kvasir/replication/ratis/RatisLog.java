@@ -457,7 +457,7 @@ final class RatisLog implements ReplicatedLog {
         public void entryDone(long index, int bytes) {
             RaftServer.Division running = division;
             if (running != null) {
-                recent.applied(running.getRaftLog(), index, bytes);
+                recent.applied(running.getRaftLog(), index, bytes, followers.replicated());
             }
         }
 

@@ -1,6 +1,7 @@
 package io.kvasir.replication.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -48,6 +49,21 @@ final class EntryMemoryIT {
             cluster.awaitConverged();
             // Entries sent to the follower are not cached again.
             assertThat(cachedBytes(cluster, leader)).isLessThan(CACHED_BYTES_MAX);
+        }
+    }
+
+    @Test
+    void evictsEntriesThatNoFollowerLacks() throws IOException {
+        try (TestCluster cluster = cluster()) {
+            cluster.writeLarge("entry", ENTRIES, ENTRY_CHARS);
+            cluster.awaitConverged();
+
+            await().untilAsserted(() -> {
+                cluster.write("small");
+                for (TestCluster.Node node : cluster.nodes.values()) {
+                    assertThat(cachedBytes(cluster, node)).isLessThan(ENTRY_CHARS);
+                }
+            });
         }
     }
 

@@ -137,6 +137,18 @@ public final class FollowerTaps {
         return first;
     }
 
+    /// The last index that all followers have; `Long.MAX_VALUE` if there are none.
+    public long replicated() {
+        long last = Long.MAX_VALUE;
+        for (FollowerTap tap : live.values()) {
+            StreamLogAppender appender = tap.appender();
+            if (appender != null) {
+                last = Math.min(last, appender.getFollower().getMatchIndex());
+            }
+        }
+        return last;
+    }
+
     public Stream<StreamLogAppender> appenders() {
         return live.values().stream().map(FollowerTap::appender).filter(Objects::nonNull);
     }

@@ -5,8 +5,9 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 
-/// The window of a log's applied entries that stay cached: the newest, up to a byte limit, counted
-/// in chunks. Used only within the replica's turns.
+/// The window of a log's applied entries that stay cached: those that a follower still lacks, up to
+/// a byte limit, counted in chunks. Others are evicted at once, because the garbage collector would
+/// copy them during its pauses. Used only within the replica's turns.
 public final class RecentEntries {
     public static final long PIECE_BYTES = 64 << 10;
 
@@ -24,23 +25,28 @@ public final class RecentEntries {
         this.bytesMax = bytesMax;
     }
 
-    public void applied(RaftLog log, long index, int entryBytes) {
+    /// @param replicated the last index that no follower lacks
+    public void applied(RaftLog log, long index, int entryBytes, long replicated) {
         if (released == 0) {
             released = index - 1;
         }
+        // Ratis may still read the entry at its commit index.
+        release(log, Math.min(Math.min(index - 1, replicated), log.getFlushIndex()));
         pieceBytes += entryBytes;
         if (pieceBytes >= PIECE_BYTES) {
             pieceBytes = 0;
             pieceEnds.add(index);
             long pieces = bytesMax.getAsLong() / PIECE_BYTES;
             while (pieceEnds.size() > pieces) {
-                release(log, released + 1, pieceEnds.remove());
+                release(log, pieceEnds.remove());
             }
         }
     }
 
-    private void release(RaftLog log, long from, long upTo) {
-        CachedEntries.release(log, from, upTo);
-        released = upTo;
+    private void release(RaftLog log, long upTo) {
+        if (upTo > released) {
+            CachedEntries.release(log, released + 1, upTo);
+            released = upTo;
+        }
     }
 }
