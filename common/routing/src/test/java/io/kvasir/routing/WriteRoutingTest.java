@@ -6,6 +6,7 @@ import static io.kvasir.routing.RoutingCoreFixture.item;
 import static io.kvasir.routing.RoutingCoreFixture.put;
 import static io.kvasir.routing.RoutingCoreFixture.within;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.kvasir.model.Bytes;
@@ -329,24 +330,33 @@ class WriteRoutingTest {
     }
 
     @Test
-    void writesToPartitionsOfOneNodeShareACall() {
+    void writesToPartitionsOfOneNodeShareAMessage() {
+        openPipeline();
         assertThat(writeToTwoPartitions().unprocessed()).isEmpty();
-        assertThat(cluster.node(1).sharedCalls()).hasSize(1);
-        assertThat(cluster.node(1).writes()).hasSize(2);
+        assertThat(cluster.node(1).pipelined().getLast().getRequestsList()).hasSize(2);
         assertThat(cluster.items()).hasSize(25);
     }
 
     @Test
-    void triesWriteManyOnceOnANodeOfTheFirstRelease() {
-        cluster.node(1).beOfFirstRelease();
+    void usesUnaryCallsOnANodeWithoutPipelines() {
+        cluster.node(1).lackPipeline();
         assertThat(writeToTwoPartitions().unprocessed()).isEmpty();
         assertThat(writeToTwoPartitions().unprocessed()).isEmpty();
-        assertThat(cluster.node(1).sharedCalls()).hasSize(1);
         assertThat(cluster.node(1).writes()).hasSize(4);
     }
 
+    /// Writes the first item of `writeToTwoPartitions` until it is pipelined.
+    private void openPipeline() {
+        await().until(() -> {
+            DataPlane.await(core.data().put(put(item("p0", 0, "v"), ""), within(5_000)));
+            return !cluster.node(1).pipelined().isEmpty();
+        });
+        cluster.node(1).writes().clear();
+    }
+
     @Test
-    void brokenSharedCallLeavesOnlyPendingWritesUnknown() {
+    void aFailureInAPipelineLeavesOnlyItsOwnWritesUnknown() {
+        openPipeline();
         cluster.node(1)
                 .afterWrite(request ->
                         request.getPartition().getId() == 2

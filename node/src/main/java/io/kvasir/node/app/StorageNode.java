@@ -232,7 +232,7 @@ public final class StorageNode implements AutoCloseable {
             capacity = new CapacityMeters(registry, System::nanoTime, heartbeats::reportSoon);
             executor = executor(hooks);
             replicas.openStored();
-            rpc = parts.add(rpc(directory, network, hooks));
+            rpc = rpc(directory, network, hooks);
             directory.remember(STORAGE_PORT, rpc.port());
             admin = parts.add(admin());
             inspection.listensOn(config.host(), rpc.port(), admin.port());
@@ -410,17 +410,22 @@ public final class StorageNode implements AutoCloseable {
                         MemoryLimit.ofHeap(RpcServer.MESSAGE_BYTES_MAX),
                         indexes,
                         System::nanoTime,
-                        network::here);
+                        network::here,
+                        () -> network.later().orElseThrow());
         var tracing = Tracing.start(config.tracing(), "node", config.id().value()).map(parts::add);
-        return RpcServer.start(
-                network,
-                config.bind(),
-                port(directory, STORAGE_PORT, config.storagePort()),
-                List.of(storage, transfers, inspection),
-                List.copyOf(GrpcTracing.of(tracing)),
-                StorageService.NEVER_BLOCKING,
-                Duration.ZERO,
-                tls.grpc());
+        RpcServer server =
+                RpcServer.start(
+                        network,
+                        config.bind(),
+                        port(directory, STORAGE_PORT, config.storagePort()),
+                        List.of(storage, transfers, inspection),
+                        List.copyOf(GrpcTracing.of(tracing)),
+                        StorageService.NEVER_BLOCKING,
+                        Duration.ZERO,
+                        tls.grpc());
+        parts.add(server);
+        parts.add(storage::closePipelines);
+        return server;
     }
 
     private static RocksNodeStore.Config memory(NodeConfig config, Hooks hooks) {

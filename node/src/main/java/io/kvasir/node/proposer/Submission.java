@@ -44,7 +44,6 @@ final class Submission {
         private final Submission submission;
         private final int slot;
         int attempts;
-        private boolean hasWaited;
 
         private Operation(Command command, long deadlineNanos, Submission owner, int slot) {
             this.command = command;
@@ -71,16 +70,9 @@ final class Submission {
         /// @return whether the operation now waits for a lock, so that its evaluation is void
         boolean waitsIn(LockQueue<Operation> queue, Commands.Result evaluation, long nowNanos) {
             LockWait wait = submission.lockWait;
-            if (wait == null
-                    || wait.untilNanos() - nowNanos <= 0
-                    || !queue.offer(this, command, evaluation, wait.untilNanos())) {
-                return false;
-            }
-            if (!hasWaited) {
-                hasWaited = true;
-                wait.listener().run();
-            }
-            return true;
+            return wait != null
+                    && wait.untilNanos() - nowNanos > 0
+                    && queue.offer(this, command, evaluation, wait.untilNanos());
         }
 
         void respond(CommandOutcome outcome, long appliedIndex) {

@@ -268,7 +268,7 @@ final class BulkRequests {
         return access.leader(request.getPartition(), ranges, caller)
                 .thenCompose(replica ->
                         replica.proposer()
-                                .load(commands, caller.deadlineNanos(), caller.lockWait(() -> {}))
+                                .load(commands, caller.deadlineNanos(), caller.lockWait())
                                 .thenApplyAsync(
                                         outcomes -> response(replica, commands, outcomes),
                                         caller.thread()));

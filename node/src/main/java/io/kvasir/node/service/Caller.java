@@ -29,9 +29,8 @@ record Caller(@Nullable Deadline deadline, Executor thread, LongSupplier nanos) 
         return nanos.getAsLong() + timeLeftNanos();
     }
 
-    /// @param listener runs when the request begins to wait for a lock
-    LockWait lockWait(Runnable listener) {
-        return LockWait.within(nanos.getAsLong(), timeLeftNanos(), listener);
+    LockWait lockWait() {
+        return LockWait.within(nanos.getAsLong(), timeLeftNanos());
     }
 
     long timeLeftNanos() {

@@ -18,6 +18,28 @@ final class ResponseMemory {
         this.memory = memory;
     }
 
+    /// Reserves memory for a response if it is large.
+    ///
+    /// @throws RejectedException if the budget is exhausted
+    void take(long bytes) {
+        if (!memory.take(bytes)) {
+            throw new RejectedException(
+                    Throttling.of(
+                            Throttling.Cause.NODE_MEMORY,
+                            Throttling.Kind.READ,
+                            memory.bytesMax(),
+                            RETRY_AFTER,
+                            0),
+                    "the node's memory for large responses is full; the limit is "
+                            + memory.bytesMax()
+                            + " bytes");
+        }
+    }
+
+    void giveBack(long bytes) {
+        memory.giveBack(bytes);
+    }
+
     /// Creates a call's reservation. Must run as the call arrives, because gRPC accepts close
     /// handlers only then.
     Reservation reservation(StreamObserver<?> caller) {
@@ -46,18 +68,7 @@ final class ResponseMemory {
                     || !(caller instanceof ServerCallStreamObserver<?> call)) {
                 return;
             }
-            if (!memory.take(bytes)) {
-                throw new RejectedException(
-                        Throttling.of(
-                                Throttling.Cause.NODE_MEMORY,
-                                Throttling.Kind.READ,
-                                memory.bytesMax(),
-                                RETRY_AFTER,
-                                0),
-                        "the node's memory for large responses is full; the limit is "
-                                + memory.bytesMax()
-                                + " bytes");
-            }
+            ResponseMemory.this.take(bytes);
             taken.set(bytes);
             if (call.isCancelled()) {
                 giveBack();

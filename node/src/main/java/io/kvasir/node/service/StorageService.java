@@ -1,6 +1,8 @@
 package io.kvasir.node.service;
 
+import io.grpc.Deadline;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexBarriers;
@@ -21,6 +23,10 @@ import io.kvasir.proto.internal.v1.LoadRequest;
 import io.kvasir.proto.internal.v1.LoadResponse;
 import io.kvasir.proto.internal.v1.PassFeedRequest;
 import io.kvasir.proto.internal.v1.PassFeedResponse;
+import io.kvasir.proto.internal.v1.PipelineRequest;
+import io.kvasir.proto.internal.v1.PipelineRequests;
+import io.kvasir.proto.internal.v1.PipelineResponse;
+import io.kvasir.proto.internal.v1.PipelineResponses;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
 import io.kvasir.proto.internal.v1.ReadChangesResponse;
 import io.kvasir.proto.internal.v1.ReadLogRequest;
@@ -30,16 +36,15 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
-import io.kvasir.proto.internal.v1.WriteManyRequest;
-import io.kvasir.proto.internal.v1.WriteManyResponse;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.v1.Consistency;
-import io.kvasir.replication.log.Burst;
 import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -53,7 +58,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             Set.of(
                     StorageGrpc.getReadMethod().getFullMethodName(),
                     StorageGrpc.getWriteMethod().getFullMethodName(),
-                    StorageGrpc.getWriteManyMethod().getFullMethodName(),
+                    StorageGrpc.getPipelineMethod().getFullMethodName(),
                     StorageGrpc.getTransactMethod().getFullMethodName(),
                     StorageGrpc.getFeedMethod().getFullMethodName(),
                     StorageGrpc.getPassFeedMethod().getFullMethodName(),
@@ -65,8 +70,6 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                     StorageGrpc.getLoadMethod().getFullMethodName(),
                     StorageGrpc.getReadChangesMethod().getFullMethodName());
 
-    private static final int WRITES_MAX = 1000;
-
     private final Reads reads;
     private final Writes writes;
     private final TransactionRequests transactions;
@@ -77,8 +80,10 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final BulkRequests bulk;
     private final ChangedKeys changedKeys;
     private final Responder responder;
+    private final Pipelines pipelines;
     private final LongSupplier nanos;
     private final Supplier<Executor> here;
+    private final Supplier<Executor> later;
 
     /// @param stalenessMax the default staleness bound of eventually consistent reads
     /// @param readyTimeout how long a request waits for a replica being created or a leader being
@@ -87,6 +92,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     /// @param indexes the barrier for strongly consistent reads of global indexes
     /// @param nanos the monotonic clock by which replicas measure staleness and deadlines
     /// @param here returns an executor for the calling thread
+    /// @param later like `here`, but a task runs after the events that the thread has at hand
     public StorageService(
             Replicas replicas,
             ClusterIdCheck cluster,
@@ -98,7 +104,8 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             MemoryLimit responseMemory,
             IndexBarriers indexes,
             LongSupplier nanos,
-            Supplier<Executor> here) {
+            Supplier<Executor> here,
+            Supplier<Executor> later) {
         Expressions expressions = new Expressions();
         CommandDecoder commands = new CommandDecoder(expressions);
         Access access = new Access(replicas, cluster, stalenessMax, readyTimeout, nanos);
@@ -113,87 +120,97 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.streams = new StreamReads(access, disk);
         this.bulk = new BulkRequests(access, disk);
         this.changedKeys = new ChangedKeys(access, nanos);
-        this.responder = new Responder(metrics, new ResponseMemory(responseMemory), nanos, here);
+        ResponseMemory unsent = new ResponseMemory(responseMemory);
+        this.responder = new Responder(metrics, unsent, nanos, here);
+        this.pipelines = new Pipelines(this::serve, unsent);
         this.nanos = nanos;
         this.here = here;
+        this.later = later;
     }
 
     @Override
     public void read(ReadRequest request, StreamObserver<ReadResponse> observer) {
-        String operation =
-                request.getConsistency() == Consistency.STRONG ? "read_strong" : "read_eventual";
-        responder.respond(
-                operation,
+        read(
+                request,
                 observer,
-                responder.budgeted(observer, caller -> reads.read(request, caller)),
+                responder.budgeted(observer, caller -> reads.read(request, caller)));
+    }
+
+    private void read(
+            ReadRequest request,
+            StreamObserver<ReadResponse> observer,
+            Function<Caller, CompletableFuture<ReadResponse>> work) {
+        responder.respond(
+                request.getConsistency() == Consistency.STRONG ? "read_strong" : "read_eventual",
+                observer,
+                work,
                 error -> ReadResponse.newBuilder().setError(error).build(),
                 ReadResponse::getError);
     }
 
     @Override
     public void write(WriteRequest request, StreamObserver<WriteResponse> observer) {
-        write(request, observer, Caller.current(here.get(), nanos));
+        write(observer, caller -> writes.write(request, caller));
     }
 
     private void write(
-            WriteRequest request, StreamObserver<WriteResponse> observer, Caller caller) {
+            StreamObserver<WriteResponse> observer,
+            Function<Caller, CompletableFuture<WriteResponse>> work) {
         responder.respond(
                 "write",
                 observer,
-                _ -> writes.write(request, caller),
+                work,
                 error -> WriteResponse.newBuilder().setError(error).build(),
                 WriteResponse::getError);
     }
 
     @Override
-    public void writeMany(WriteManyRequest request, StreamObserver<WriteManyResponse> observer) {
-        int count = request.getRequestsCount();
-        if (count == 0 || count > WRITES_MAX) {
-            observer.onError(
-                    Status.INVALID_ARGUMENT
-                            .withDescription(
-                                    "the call has %d requests; it must have 1 to %d"
-                                            .formatted(count, WRITES_MAX))
-                            .asRuntimeException());
-            return;
-        }
-        WriteManyResponder responses = new WriteManyResponder(count, observer);
-        Caller caller = Caller.current(Burst.passingOn(here.get()), nanos);
-        Burst.run(() -> {
-            for (int i = 0; i < count; i++) {
-                WriteRequest each = request.getRequests(i);
-                if (each.hasStep()) {
-                    transact(each.getStep(), responses.to(i), caller);
-                } else {
-                    write(each, responses.to(i), caller);
-                }
-            }
-        });
+    public void transact(TransactRequest request, StreamObserver<TransactResponse> observer) {
+        transact(observer, caller -> transactions.step(request, caller));
     }
 
-    @Override
-    public void transact(TransactRequest request, StreamObserver<TransactResponse> observer) {
+    private void transact(
+            StreamObserver<TransactResponse> observer,
+            Function<Caller, CompletableFuture<TransactResponse>> work) {
         responder.respond(
                 "transact",
                 observer,
-                caller -> transactions.step(request, caller, () -> {}),
+                work,
                 error -> TransactResponse.newBuilder().setError(error).build(),
                 TransactResponse::getError);
     }
 
-    /// Reports a wait for a lock, because the caller holds back its next call until this one ends,
-    /// and the next one may release the lock.
-    private void transact(
-            TransactRequest request, StreamObserver<WriteResponse> observer, Caller caller) {
-        Function<TransactResponse, WriteResponse> wrap =
-                step -> WriteResponse.newBuilder().setStep(step).build();
-        Runnable waiting = () -> observer.onNext(WriteManyResponder.WAITING);
-        responder.respond(
-                "transact",
-                observer,
-                _ -> transactions.step(request, caller, waiting).thenApply(wrap),
-                error -> wrap.apply(TransactResponse.newBuilder().setError(error).build()),
-                response -> response.getStep().getError());
+    @Override
+    public StreamObserver<PipelineRequests> pipeline(StreamObserver<PipelineResponses> observer) {
+        return pipelines.accept(
+                (ServerCallStreamObserver<PipelineResponses>) observer, here.get(), later.get());
+    }
+
+    private void serve(PipelineRequest request, Executor thread, Pipelines.Reply reply) {
+        Deadline deadline = Deadline.after(request.getTimeoutMicros(), TimeUnit.MICROSECONDS);
+        Caller caller = new Caller(deadline, thread, nanos);
+        switch (request.getRequestCase()) {
+            case READ ->
+                    read(
+                            request.getRead(),
+                            reply.as(PipelineResponse.Builder::setRead),
+                            _ -> reads.read(request.getRead(), caller).thenApply(reply::budgeted));
+            case WRITE ->
+                    write(
+                            reply.as(PipelineResponse.Builder::setWrite),
+                            _ -> writes.write(request.getWrite(), caller));
+            case STEP ->
+                    transact(
+                            reply.as(PipelineResponse.Builder::setStep),
+                            _ -> transactions.step(request.getStep(), caller));
+            case REQUEST_NOT_SET ->
+                    reply.fail(Status.UNIMPLEMENTED.withDescription("an unknown kind of request"));
+        }
+    }
+
+    /// Asks routers to end their pipelines. Call it before the server stops.
+    public void closePipelines() {
+        pipelines.close();
     }
 
     @Override

@@ -28,10 +28,8 @@ final class TransactionRequests {
         this.capacity = capacity;
     }
 
-    /// @param waiting runs when the step begins to wait for a lock
-    CompletableFuture<TransactResponse> step(
-            TransactRequest request, Caller caller, Runnable waiting) {
-        LockWait wait = request.getWaits() ? caller.lockWait(waiting) : null;
+    CompletableFuture<TransactResponse> step(TransactRequest request, Caller caller) {
+        LockWait wait = request.getWaits() ? caller.lockWait() : null;
         TransactionStep step = steps.of(request);
         List<KeyRange> ranges = step.keys().stream().map(Access::only).toList();
         Function<Replica, CompletableFuture<TransactResponse>> submit =

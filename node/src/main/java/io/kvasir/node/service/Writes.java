@@ -80,7 +80,7 @@ final class Writes {
                 .submit(
                         evaluated,
                         caller.deadlineNanos(),
-                        request.getWaits() ? caller.lockWait(() -> {}) : null)
+                        request.getWaits() ? caller.lockWait() : null)
                 .thenApplyAsync(
                         reply -> {
                             Metering.wrote(replica, evaluated, reply);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.stub.BlockingClientCall;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.ErrorCode;
@@ -30,13 +31,14 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.LocalIndexRead;
+import io.kvasir.proto.internal.v1.PipelineRequests;
+import io.kvasir.proto.internal.v1.PipelineResponses;
 import io.kvasir.proto.internal.v1.Put;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.Update;
-import io.kvasir.proto.internal.v1.WriteManyRequest;
 import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
@@ -59,6 +61,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,31 +103,27 @@ class ThreeNodesIT {
     }
 
     @Test
-    void completesWritesOfOneCallIndependently() {
-        WriteManyRequest.Builder call = WriteManyRequest.newBuilder();
+    void completesPipelinedWritesIndependently() {
+        PipelineRequests.Builder message = PipelineRequests.newBuilder();
         for (long epoch : List.of(1L, 99L, 1L)) {
-            call.addRequestsBuilder()
+            int id = message.getRequestsCount() + 1;
+            message.addRequestsBuilder()
+                    .setId(id)
+                    .setTimeoutMicros(30_000_000)
+                    .getWriteBuilder()
                     .setPartition(TestNodes.reference(PARTITION, epoch))
-                    .addOperations(put("k" + call.getRequestsCount(), "1"));
+                    .addOperations(put("k" + id, "1"));
         }
         await().atMost(TestNodes.TIMEOUT)
                 .untilAsserted(() -> {
-                    Map<Integer, WriteResponse> responses = new TreeMap<>();
-                    nodes.stub(nodes.leader(PARTITION))
-                            .writeMany(call.build())
-                            .forEachRemaining(message ->
-                                    message.getAnswersList()
-                                            .forEach(each ->
-                                                    responses.put(
-                                                            each.getPosition(),
-                                                            each.getResponse())));
+                    Map<Long, WriteResponse> responses = pipeline(message.build());
                     assertThat(responses.values())
                             .extracting(response -> response.getError().getCode())
                             .containsExactly(0, ErrorCode.WRONG_PARTITION.number(), 0);
-                    assertThat(responses.get(2).getAppliedIndex())
+                    assertThat(responses.get(3L).getAppliedIndex())
                             .as("they share an entry")
                             .isPositive()
-                            .isEqualTo(responses.get(0).getAppliedIndex());
+                            .isEqualTo(responses.get(1L).getAppliedIndex());
                 });
         assertThat(List.of("k1", "k2", "k3"))
                 .map(key ->
@@ -132,6 +131,40 @@ class ThreeNodesIT {
                                 .getItems(0)
                                 .getFound())
                 .containsExactly(true, false, true);
+    }
+
+    @Test
+    void aStoppingNodeEndsItsPipelinesCleanly() throws Exception {
+        var call = pipeline("n1");
+        assertThat(call.read().getClosing()).isFalse();
+
+        var stopped = CompletableFuture.runAsync(() -> nodes.stop("n1"));
+
+        assertThat(call.read().getClosing()).isTrue();
+        call.halfClose();
+        assertThat(call.hasNext()).isFalse();
+        stopped.join();
+    }
+
+    private BlockingClientCall<PipelineRequests, PipelineResponses> pipeline(String node) {
+        var stub = nodes.stub(node);
+        return StorageGrpc.newBlockingV2Stub(stub.getChannel())
+                .withDeadline(stub.getCallOptions().getDeadline())
+                .pipeline();
+    }
+
+    /// Sends one message to the leader, and returns the responses by id once the call has ended.
+    private Map<Long, WriteResponse> pipeline(PipelineRequests message) throws Exception {
+        var call = pipeline(nodes.leader(PARTITION));
+        call.write(message);
+        call.halfClose();
+        Map<Long, WriteResponse> responses = new TreeMap<>();
+        while (call.hasNext()) {
+            call.read()
+                    .getResponsesList()
+                    .forEach(each -> responses.put(each.getId(), each.getWrite()));
+        }
+        return responses;
     }
 
     @Test

@@ -49,7 +49,6 @@ class ProposerFairnessTest {
 
     private final BlockingQueue<Runnable> pool = new LinkedBlockingQueue<>();
     private long nanos;
-    private int waits;
     private final Queue<CompletableFuture<AppendResult>> appended = new ArrayDeque<>();
     private final ReplicatedLog log =
             (ReplicatedLog)
@@ -160,7 +159,6 @@ class ProposerFairnessTest {
 
         assertThat(second.resultNow().outcome()).isInstanceOf(TransactionResult.Accepted.class);
         assertThat(third).isNotDone();
-        assertThat(waits).isEqualTo(2);
 
         proposer.onLeadership(new Leadership(2, Optional.empty(), false));
         runPool();
@@ -186,13 +184,13 @@ class ProposerFairnessTest {
         var _ = prepare("holder", 1);
         var contenders = IntStream.range(0, 258).mapToObj(i -> prepare("t" + i, 1)).toList();
         runPool();
-        assertThat(waits).isEqualTo(256);
 
         nanos = WAIT_END;
         while (appended.size() < 2) {
             pool.take().run();
         }
         commitNext();
+        assertThat(contenders).filteredOn(each -> !each.isDone()).hasSize(256);
         commitNext();
 
         assertThat(contenders)
@@ -214,9 +212,7 @@ class ProposerFairnessTest {
                                         false))
                         .toList();
         return proposer.submit(
-                new TransactionStep.Prepare(id(name), actions),
-                DEADLINE,
-                new LockWait(WAIT_END, () -> waits++));
+                new TransactionStep.Prepare(id(name), actions), DEADLINE, new LockWait(WAIT_END));
     }
 
     private void release(String name, int item) {

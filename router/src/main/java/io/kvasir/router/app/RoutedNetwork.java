@@ -4,6 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.node.Network;
+import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.trace.GrpcTracing;
 import io.kvasir.runtime.trace.Trace;
@@ -20,6 +21,21 @@ record RoutedNetwork(
         return threads.connect(() ->
                 RoutingCore.channel(address, credentials)
                         .intercept(List.copyOf(GrpcTracing.of(tracing))));
+    }
+
+    @Override
+    public int connections() {
+        return threads.connections();
+    }
+
+    @Override
+    public int connection() {
+        return threads.connection();
+    }
+
+    @Override
+    public void soon(Runnable task) {
+        threads.later().orElse(BatchScope::defer).execute(task);
     }
 
     @Override

@@ -187,6 +187,7 @@ public final class SimulatedNodes {
                         (leader, wanted, nanosMax) ->
                                 barriersOf(server.node()).pass(leader, wanted, nanosMax),
                         clock.nanos(),
+                        () -> Runnable::run,
                         () -> Runnable::run));
         return running;
     }

@@ -1,6 +1,7 @@
 package io.kvasir.routing.node;
 
 import io.grpc.ManagedChannel;
+import io.kvasir.routing.rpc.BatchScope;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -10,6 +11,21 @@ public interface Network {
     /// @param address `host:port`
     /// @return a channel that the caller must close
     ManagedChannel connect(String address);
+
+    /// The number of connections of a channel, among which it chooses by the calling thread.
+    default int connections() {
+        return 1;
+    }
+
+    /// The index of the calling thread's connection.
+    default int connection() {
+        return 0;
+    }
+
+    /// Runs a task on the calling thread, when that has no more requests at hand.
+    default void soon(Runnable task) {
+        BatchScope.defer(task);
+    }
 
     /// Runs a task that calls a node, after a delay. The task must not block.
     ///

@@ -1,34 +1,25 @@
 package io.kvasir.routing.node;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.ConnectivityState;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
-import io.kvasir.model.error.ErrorCode;
 import io.kvasir.proto.RequestKeyspaces;
-import io.kvasir.proto.internal.v1.StorageError;
-import io.kvasir.proto.internal.v1.StorageGrpc;
-import io.kvasir.proto.internal.v1.TransactRequest;
-import io.kvasir.proto.internal.v1.TransactResponse;
-import io.kvasir.proto.internal.v1.WriteRequest;
-import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.routing.limit.Reserve;
 import io.kvasir.routing.rpc.CallResult;
-import io.kvasir.routing.rpc.Timer;
+import io.kvasir.routing.rpc.Pipeline;
 import io.kvasir.routing.rpc.UnaryCall;
 import io.kvasir.routing.rpc.UnresponsiveDetector;
-import io.kvasir.routing.rpc.WriteManyCall;
-import io.kvasir.routing.rpc.WriteManyCall.Ended;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A connection to one storage node. It bounds the requests in flight, tracks a smoothed latency,
 /// and remembers when the node was unresponsive.
@@ -48,18 +39,6 @@ public final class NodeConnection {
     private static final long AVOID_SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int AVOID_DOUBLINGS_MAX = 2;
 
-    /// How long to avoid `WriteMany` on a node that lacks it. The node may be upgraded by then.
-    private static final long WITHOUT_MANY_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    private static final TransactResponse STEP_IGNORED =
-            TransactResponse.newBuilder()
-                    .setError(
-                            StorageError.newBuilder()
-                                    .setCode(ErrorCode.REJECTED.number())
-                                    .setMessage(
-                                            "the node does not support batched transaction steps"))
-                    .build();
-
     private final Node node;
     private final ManagedChannel channel;
     private final LongSupplier nanoTime;
@@ -68,22 +47,23 @@ public final class NodeConnection {
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile double latencyNanos;
     private final UnresponsiveDetector silence;
-    private final NodeBatcher writes;
+    private final Network network;
+    private final List<Pipeline> pipelines;
     private volatile boolean avoided;
     private volatile long avoidedUntil;
     private int avoidedInTurn;
-    private volatile long takesManyFromNanos;
 
-    /// The node has reported a level at which `WriteMany` carries transaction steps.
-    private volatile boolean takesSteps;
-
-    NodeConnection(Node node, ManagedChannel channel, Timer timer, LongSupplier nanoTime) {
+    NodeConnection(Node node, Network network, LongSupplier nanoTime) {
         this.node = node;
-        this.channel = channel;
+        this.network = network;
+        this.channel = network.connect(node.storageAddress());
         this.nanoTime = nanoTime;
         this.silence = new UnresponsiveDetector(nanoTime.getAsLong());
-        this.takesManyFromNanos = nanoTime.getAsLong();
-        this.writes = new NodeBatcher(new Writes(), timer);
+        this.pipelines =
+                Stream.generate(() ->
+                                new Pipeline(channel, network::soon, network::after, nanoTime))
+                        .limit(network.connections())
+                        .toList();
     }
 
     public Node node() {
@@ -101,52 +81,24 @@ public final class NodeConnection {
     /// Sends once. Fails without sending if too many requests are in flight.
     public <Q, R> CompletableFuture<CallResult<R>> send(
             MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
-        return send(method, request, deadline, false);
+        return send(request, false, () -> UnaryCall.send(channel, method, request, deadline));
     }
 
-    /// Like `send`, for a write. Under load it shares a call with other writes to the node.
-    public CompletableFuture<CallResult<WriteResponse>> write(
-            WriteRequest request, Deadline deadline) {
-        return writes.send(request, deadline);
-    }
-
-    /// Like `write`, for a transaction step. Near the limit of requests in flight it is sent alone,
-    /// so that it counts for its table.
-    public CompletableFuture<CallResult<TransactResponse>> transact(
-            TransactRequest step, Deadline deadline) {
-        WriteRequest request = WriteRequest.newBuilder().setStep(step).build();
-        return (takesSteps && !reserve.isTracked(inFlight.get())
-                        ? writes.send(request, deadline)
-                        : sendAlone(request, deadline))
-                .thenApply(result -> result.map(this::stepOf));
-    }
-
-    private TransactResponse stepOf(WriteResponse response) {
-        TransactResponse step = response.getStep();
-        if (!step.hasError()) {
-            takesSteps = Level.ofWire(step.getLevel()).has(Level.COMMIT_STEP);
-        }
-        return response.hasStep() ? step : STEP_IGNORED;
-    }
-
-    private CompletableFuture<CallResult<WriteResponse>> sendAlone(
-            WriteRequest request, Deadline deadline) {
-        return request.hasStep()
-                ? send(StorageGrpc.getTransactMethod(), request.getStep(), deadline)
-                        .thenApply(result ->
-                                result.map(
-                                        step -> WriteResponse.newBuilder().setStep(step).build()))
-                : send(StorageGrpc.getWriteMethod(), request, deadline);
+    /// Like `send`, but shares a call with other requests to the node where that helps.
+    public <Q extends MessageLite, R extends MessageLite> CompletableFuture<CallResult<R>> pipeline(
+            Pipeline.Method<Q, R> method, Q request, Deadline deadline) {
+        Pipeline own = pipelines.get(network.connection());
+        return send(request, false, () -> own.send(method, request, deadline));
     }
 
     /// Like `send`, for a long poll, which does not count toward the node's load or latency.
     public <Q, R> CompletableFuture<CallResult<R>> await(
             MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
-        return send(method, request, deadline, true);
+        return send(request, true, () -> UnaryCall.send(channel, method, request, deadline));
     }
 
-    private <Q, R> CompletableFuture<CallResult<R>> send(
-            MethodDescriptor<Q, R> method, Q request, Deadline deadline, boolean waits) {
+    private <R> CompletableFuture<CallResult<R>> send(
+            Object request, boolean waits, Supplier<CompletableFuture<CallResult<R>>> call) {
         AtomicInteger count = waits ? waiting : inFlight;
         int counted = count.incrementAndGet();
         boolean tracked = !waits && reserve.isTracked(counted);
@@ -157,7 +109,7 @@ public final class NodeConnection {
         }
         connectSoon();
         long start = nanoTime.getAsLong();
-        return UnaryCall.send(channel, method, request, deadline)
+        return call.get()
                 .thenApply(result -> {
                     count.decrementAndGet();
                     if (tracked) {
@@ -166,54 +118,6 @@ public final class NodeConnection {
                     observe(result, start, nanoTime.getAsLong(), waits);
                     return result;
                 });
-    }
-
-    private final class Writes implements WriteTarget {
-        @Override
-        public CompletableFuture<CallResult<WriteResponse>> write(
-                WriteRequest request, Deadline deadline) {
-            return sendAlone(request, deadline);
-        }
-
-        @Override
-        public void writeMany(
-                List<WriteRequest> requests, Deadline deadline, Consumer<List<Ended>> listener) {
-            // Each table has only a few of these per partition, so all may use the reserve.
-            if (inFlight.addAndGet(requests.size()) > reserve.total()) {
-                inFlight.addAndGet(-requests.size());
-                CallResult<WriteResponse> full = full(IN_FLIGHT_MAX);
-                listener.accept(
-                        IntStream.range(0, requests.size())
-                                .mapToObj(i -> new Ended(i, full))
-                                .toList());
-                return;
-            }
-            connectSoon();
-            long start = nanoTime.getAsLong();
-            WriteManyCall.send(
-                    channel,
-                    requests,
-                    deadline,
-                    ended -> {
-                        for (Ended each : ended) {
-                            if (!each.isWaiting()) {
-                                inFlight.decrementAndGet();
-                            }
-                        }
-                        CallResult<WriteResponse> result = ended.getFirst().result();
-                        long now = nanoTime.getAsLong();
-                        if (result.isUnimplemented()) {
-                            takesManyFromNanos = now + WITHOUT_MANY_NANOS;
-                        }
-                        observe(result, start, now, false);
-                        listener.accept(ended);
-                    });
-        }
-
-        @Override
-        public boolean takesMany() {
-            return nanoTime.getAsLong() - takesManyFromNanos >= 0;
-        }
     }
 
     /// Resets gRPC's connection backoff, which could keep a recovered node unreachable for up to
@@ -238,6 +142,7 @@ public final class NodeConnection {
     }
 
     void close() {
+        pipelines.forEach(Pipeline::close);
         channel.shutdown();
     }
 

@@ -43,11 +43,7 @@ public final class StorageNodes implements AutoCloseable {
                             if (present != null) {
                                 present.close();
                             }
-                            return new NodeConnection(
-                                    node.get(),
-                                    network.connect(node.get().storageAddress()),
-                                    network::after,
-                                    nanoTime);
+                            return new NodeConnection(node.get(), network, nanoTime);
                         }));
     }
 

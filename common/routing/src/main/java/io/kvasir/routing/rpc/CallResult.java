@@ -2,7 +2,6 @@ package io.kvasir.routing.rpc;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.util.function.Function;
 
 /// The result of one gRPC call.
 public sealed interface CallResult<R> {
@@ -10,14 +9,6 @@ public sealed interface CallResult<R> {
     default boolean isUnimplemented() {
         return this instanceof Failed<R> failed
                 && failed.status().getStatus().getCode() == Status.Code.UNIMPLEMENTED;
-    }
-
-    /// Converts the response, if there is one.
-    default <T> CallResult<T> map(Function<R, T> convert) {
-        return switch (this) {
-            case Responded<R> responded -> new Responded<>(convert.apply(responded.reply()));
-            case Failed<R> failed -> new Failed<>(failed.status(), failed.sent());
-        };
     }
 
     record Responded<R>(R reply) implements CallResult<R> {}

@@ -27,6 +27,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -124,12 +125,21 @@ public final class NetworkThreads implements AutoCloseable {
     public ManagedChannel connect(Supplier<NettyChannelBuilder> channel) {
         List<ManagedChannel> channels =
                 each.stream()
-                        .limit(CONNECTIONS_MAX)
+                        .limit(connections())
                         .map(thread ->
                                 channel.get().eventLoopGroup(thread).channelType(connected).build())
                         .toList();
-        return new ChannelPerThread(
-                channels, () -> channels.get(Math.max(0, calling()) % channels.size()));
+        return new ChannelPerThread(channels, () -> channels.get(connection()));
+    }
+
+    /// The number of connections of each channel.
+    public int connections() {
+        return Math.min(each.size(), CONNECTIONS_MAX);
+    }
+
+    /// The index of the calling thread's connection in each channel.
+    public int connection() {
+        return Math.max(0, calling()) % connections();
     }
 
     /// The index of the calling thread; -1 if it is not a network thread.
@@ -158,6 +168,13 @@ public final class NetworkThreads implements AutoCloseable {
     public Executor here() {
         int calling = calling();
         return calling < 0 ? Runnable::run : executors.get(calling);
+    }
+
+    /// An executor for the calling network thread that runs a task after the events that the thread
+    /// has at hand; empty on any other thread.
+    public Optional<Executor> later() {
+        int calling = calling();
+        return calling < 0 ? Optional.empty() : Optional.of(each.get(calling));
     }
 
     /// Runs a task after a delay, on the calling thread if that is a network thread, which avoids a

@@ -58,7 +58,7 @@ final class RoleRules extends ServerTransportFilter implements ServerInterceptor
         Stream.of(
                         StorageGrpc.getReadMethod(),
                         StorageGrpc.getWriteMethod(),
-                        StorageGrpc.getWriteManyMethod(),
+                        StorageGrpc.getPipelineMethod(),
                         StorageGrpc.getTransactMethod(),
                         StorageGrpc.getListLocksMethod(),
                         StorageGrpc.getListShardsMethod(),

@@ -20,6 +20,8 @@ import io.kvasir.proto.internal.v1.ListShardsResponse;
 import io.kvasir.proto.internal.v1.Lock;
 import io.kvasir.proto.internal.v1.PassFeedRequest;
 import io.kvasir.proto.internal.v1.PassFeedResponse;
+import io.kvasir.proto.internal.v1.PipelineRequests;
+import io.kvasir.proto.internal.v1.PipelineResponses;
 import io.kvasir.proto.internal.v1.PointedItem;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
@@ -32,8 +34,6 @@ import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
-import io.kvasir.proto.internal.v1.WriteManyRequest;
-import io.kvasir.proto.internal.v1.WriteManyResponse;
 import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
@@ -50,9 +50,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -73,11 +70,11 @@ public final class FakeNode implements AutoCloseable {
     private final List<WriteRequest> writes = new CopyOnWriteArrayList<>();
     private final List<ReadRequest> reads = new CopyOnWriteArrayList<>();
     private final List<PassFeedRequest> barriers = new CopyOnWriteArrayList<>();
-    private final List<WriteManyRequest> sharedCalls = new CopyOnWriteArrayList<>();
+    private final List<PipelineRequests> pipelined = new CopyOnWriteArrayList<>();
     private final List<TransactRequest> steps = new CopyOnWriteArrayList<>();
     private final Server server;
 
-    private volatile boolean ofFirstRelease;
+    private volatile boolean lacksPipeline;
     private volatile Function<WriteRequest, @Nullable WriteResponse> onWrite = request -> null;
     private volatile Function<WriteRequest, @Nullable RuntimeException> afterWrite =
             request -> null;
@@ -115,15 +112,14 @@ public final class FakeNode implements AutoCloseable {
         return writes;
     }
 
-    /// Returns the batched write calls received, supported or not. Their writes are also recorded
-    /// with the single writes.
-    public List<WriteManyRequest> sharedCalls() {
-        return sharedCalls;
+    /// Returns the messages of pipelines. Their requests are also recorded with the unary ones.
+    public List<PipelineRequests> pipelined() {
+        return pipelined;
     }
 
-    /// Makes the node reject batched write calls as unimplemented, like the first release.
-    public void beOfFirstRelease() {
-        ofFirstRelease = true;
+    /// Makes the node reject pipelines as unimplemented, as nodes below level 8 do.
+    public void lackPipeline() {
+        lacksPipeline = true;
     }
 
     public List<ReadRequest> reads() {
@@ -183,45 +179,11 @@ public final class FakeNode implements AutoCloseable {
             }
         }
 
-        /// Runs each write on its own thread, because a test may block one of them.
         @Override
-        public void writeMany(
-                WriteManyRequest request, StreamObserver<WriteManyResponse> observer) {
-            sharedCalls.add(request);
-            if (ofFirstRelease) {
-                super.writeMany(request, observer);
-                return;
-            }
-            AtomicReference<@Nullable RuntimeException> fault = new AtomicReference<>();
-            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-                for (int i = 0; i < request.getRequestsCount(); i++) {
-                    int position = i;
-                    threads.execute(() -> {
-                        try {
-                            respond(position, request.getRequests(position), observer);
-                        } catch (RuntimeException e) {
-                            fault.set(e);
-                        }
-                    });
-                }
-            }
-            RuntimeException failure = fault.get();
-            if (failure == null) {
-                observer.onCompleted();
-            } else {
-                observer.onError(failure);
-            }
-        }
-
-        private void respond(
-                int position, WriteRequest request, StreamObserver<WriteManyResponse> observer) {
-            var response =
-                    WriteManyResponse.Answer.newBuilder()
-                            .setPosition(position)
-                            .setResponse(respond(request));
-            synchronized (this) {
-                observer.onNext(WriteManyResponse.newBuilder().addAnswers(response).build());
-            }
+        public StreamObserver<PipelineRequests> pipeline(StreamObserver<PipelineResponses> caller) {
+            return lacksPipeline
+                    ? super.pipeline(caller)
+                    : new FakePipeline(this, pipelined, caller);
         }
 
         private WriteResponse respond(WriteRequest request) {

@@ -1,5 +1,6 @@
 package io.kvasir.routing.execute.call;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -39,6 +40,7 @@ import io.kvasir.routing.node.Replicas;
 import io.kvasir.routing.node.StorageNodes;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.rpc.CallResult;
+import io.kvasir.routing.rpc.Pipeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,8 +85,7 @@ public final class PartitionCalls {
         this.writes =
                 new RequestBatcher<>(
                         new WriteMerger(),
-                        (partition, request, deadline) ->
-                                writeNow(partition, request, deadline, 0, true),
+                        (partition, request, deadline) -> writeNow(partition, request, deadline, 0),
                         nodes::after,
                         nanoTime);
         this.reads =
@@ -113,7 +114,7 @@ public final class PartitionCalls {
             Partition partition, WriteRequest request, Deadline deadline, int failures) {
         return isBatched(failures)
                 ? Throttles.named(writes.send(partition, request, deadline), cache.map())
-                : writeNow(partition, request, deadline, failures, false);
+                : writeNow(partition, request, deadline, failures);
     }
 
     /// Retries bypass batching, so that they cannot delay other requests.
@@ -122,16 +123,12 @@ public final class PartitionCalls {
     }
 
     private CompletableFuture<Attempt<WriteResponse>> writeNow(
-            Partition partition,
-            WriteRequest request,
-            Deadline deadline,
-            int failures,
-            boolean batched) {
+            Partition partition, WriteRequest request, Deadline deadline, int failures) {
         return call(
                 partition,
                 replicas.leader(partition, failures),
                 new Outgoing<>(
-                        batched ? NodeConnection::write : unary(StorageGrpc.getWriteMethod()),
+                        pipelined(Pipeline.WRITE, failures),
                         request,
                         true,
                         true,
@@ -145,9 +142,7 @@ public final class PartitionCalls {
                 partition,
                 replicas.leader(partition, failures),
                 new Outgoing<>(
-                        isBatched(failures)
-                                ? NodeConnection::transact
-                                : unary(StorageGrpc.getTransactMethod()),
+                        pipelined(Pipeline.TRANSACT, failures),
                         request,
                         true,
                         true,
@@ -314,7 +309,7 @@ public final class PartitionCalls {
                 partition,
                 strong ? replicas.leader(partition, failures) : eventual(partition, failures),
                 new Outgoing<>(
-                        unary(StorageGrpc.getReadMethod()),
+                        pipelined(Pipeline.READ, failures),
                         sent,
                         false,
                         strong,
@@ -417,6 +412,13 @@ public final class PartitionCalls {
     /// Sends the request in a call of its own.
     private static <Q, R> Transport<Q, R> unary(MethodDescriptor<Q, R> method) {
         return (node, request, deadline) -> node.send(method, request, deadline);
+    }
+
+    private <Q extends MessageLite, R extends MessageLite> Transport<Q, R> pipelined(
+            Pipeline.Method<Q, R> method, int failures) {
+        return isBatched(failures)
+                ? (node, request, deadline) -> node.pipeline(method, request, deadline)
+                : unary(method.unary());
     }
 
     private static <Q, R> Transport<Q, R> longPoll(MethodDescriptor<Q, R> method) {

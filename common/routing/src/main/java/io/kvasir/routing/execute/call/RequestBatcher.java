@@ -9,7 +9,6 @@ import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.proto.RequestKeyspaces;
 import io.kvasir.proto.internal.v1.WriteRequest;
-import io.kvasir.routing.node.NodeBatcher;
 import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.routing.rpc.Timer;
 import java.time.Duration;
@@ -38,9 +37,13 @@ import java.util.function.Predicate;
 /// @param <Q> a request; several can be merged into one
 /// @param <R> its response, which can be split again
 final class RequestBatcher<Q, R> {
-    /// The maximum of single-request calls in flight per lane. Equals the number that `NodeBatcher`
-    /// sends without waiting.
-    static final int ALONE_MAX = NodeBatcher.ALONE_MAX;
+    /// The maximum of single-request calls in flight per lane. With only one, a few callers would
+    /// wait for each other and gain nothing.
+    static final int ALONE_MAX = 4;
+
+    /// Requests whose deadlines differ by more than this are not batched, so each completes shortly
+    /// after its own deadline at the latest.
+    static final long DEADLINE_SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /// The queue limit of a lane. Equals a router's default `requests-max`.
     static final int WAITING_MAX = 8192;
@@ -512,7 +515,7 @@ final class RequestBatcher<Q, R> {
             boolean fits = limit.test(call.request());
             if (calls.isEmpty()) {
                 first = remaining;
-            } else if (!fits || Math.abs(remaining - first) > NodeBatcher.DEADLINE_SPREAD_NANOS) {
+            } else if (!fits || Math.abs(remaining - first) > DEADLINE_SPREAD_NANOS) {
                 break;
             }
             calls.add(waiting.remove());
