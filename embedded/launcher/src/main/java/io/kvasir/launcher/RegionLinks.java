@@ -279,7 +279,7 @@ public final class RegionLinks {
         if (server().isPresent()) {
             return;
         }
-        List<String> options = new ArrayList<>(TrialJvm.options());
+        List<String> options = new ArrayList<>(TrialJvm.options(List.of()));
         options.add("-XX:TieredStopAtLevel=1");
         List<String> command = new ArrayList<>(Build.present().command(options));
         command.addAll(

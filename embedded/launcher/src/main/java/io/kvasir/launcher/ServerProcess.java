@@ -166,7 +166,7 @@ public final class ServerProcess {
     }
 
     private List<String> javaOptions() {
-        List<String> options = new ArrayList<>(TrialJvm.options());
+        List<String> options = new ArrayList<>();
         if (role == Role.CONTROL_PLANE) {
             // It is mostly idle, so C2 compilation would take more CPU from the others than it
             // saves.
@@ -177,7 +177,7 @@ public final class ServerProcess {
         if (!more.isBlank()) {
             options.addAll(List.of(more.strip().split("\\s+", -1)));
         }
-        return options;
+        return TrialJvm.options(options);
     }
 
     private List<String> arguments() {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// JVM options for the servers of a trial cluster, which share one machine.
 public final class TrialJvm {
@@ -30,9 +31,14 @@ public final class TrialJvm {
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
+    private static final Pattern COLLECTOR =
+            Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah)GC");
+
     private TrialJvm() {}
 
-    public static List<String> options() {
+    /// @param overrides options that follow the defaults. Only the last collector among them is
+    ///   kept, because the JVM rejects two.
+    public static List<String> options(List<String> overrides) {
         List<String> options = new ArrayList<>(OPTIONS);
         if (Runtime.getRuntime().availableProcessors() < CORES_FOR_FULL_INLINING) {
             options.addAll(QUICK_WARM_UP);
@@ -40,6 +46,10 @@ public final class TrialJvm {
         if (hasHugePages(HUGE_PAGES)) {
             options.add("-XX:+UseTransparentHugePages");
         }
+        options.addAll(overrides);
+        List<String> collectors = options.stream().filter(COLLECTOR.asMatchPredicate()).toList();
+        options.removeAll(collectors);
+        options.add(collectors.getLast());
         return options;
     }
 

@@ -26,6 +26,30 @@ final class CompilerOptionsIT {
     })
     void limitsInliningBelowFourCores(int processors, String cpuLimit, boolean limited)
             throws Exception {
+        List<String> arguments = arguments("node", "", processors, cpuLimit);
+
+        assertThat(arguments)
+                .filteredOn(each -> each.contains("Inline"))
+                .isEqualTo(limited ? TrialJvm.QUICK_WARM_UP : List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "node, '', -XX:+UseG1GC",
+        "node, -XX:+UseZGC, -XX:+UseZGC",
+        "node, -XX:+UseG1GC, -XX:+UseG1GC",
+        "table, '', -XX:+UseSerialGC",
+        "table, -XX:+UseZGC, -XX:+UseZGC",
+        "table, -XX:+UseG1GC, -XX:+UseG1GC"
+    })
+    void selectsOneCollector(String command, String options, String collector) throws Exception {
+        assertThat(arguments(command, options, 2, "exit 1"))
+                .filteredOn(each -> each.endsWith("GC"))
+                .containsExactly(collector);
+    }
+
+    private List<String> arguments(String command, String options, int processors, String cpuLimit)
+            throws Exception {
         Path script =
                 Files.copy(
                         Path.of(System.getProperty("kvasir.home"), "kvasir"),
@@ -37,16 +61,15 @@ final class CompilerOptionsIT {
         program(bin.resolve("nproc"), "echo " + processors);
         program(bin.resolve("cat"), cpuLimit);
         ProcessBuilder builder =
-                new ProcessBuilder("bash", script.toString(), "node").redirectErrorStream(true);
+                new ProcessBuilder("bash", script.toString(), command).redirectErrorStream(true);
         builder.environment().put("PATH", bin + ":" + System.getenv("PATH"));
 
+        builder.environment().put("KVASIR_JAVA_OPTS", options);
         Process process = builder.start();
         List<String> arguments = process.inputReader().lines().toList();
 
         assertThat(process.waitFor()).isZero();
-        assertThat(arguments)
-                .filteredOn(each -> each.contains("Inline"))
-                .isEqualTo(limited ? TrialJvm.QUICK_WARM_UP : List.of());
+        return arguments;
     }
 
     private static void program(Path file, String body) throws IOException {

@@ -40,7 +40,7 @@ final class EchoTarget implements Target {
     private List<String> command() {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(TrialJvm.options());
+        command.addAll(TrialJvm.options(List.of()));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.addAll(List.of("io.kvasir.cli.Kvasir", "bench", "echo-server", "--port=" + port));
         return command;
