@@ -5,6 +5,7 @@ import io.kvasir.bench.compare.BackupBenchmark;
 import io.kvasir.bench.compare.CompareCommand;
 import io.kvasir.bench.compare.GrowthCommand;
 import io.kvasir.bench.compare.HotKeyCommand;
+import io.kvasir.bench.compare.LatencyCommand;
 import io.kvasir.bench.compare.OverloadCommand;
 import io.kvasir.bench.compare.QueueBenchmark;
 import io.kvasir.bench.compare.RecoveryBenchmark;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
+            LatencyCommand.class,
             CompareCommand.class,
             RunCommand.class,
             GrowthCommand.class,

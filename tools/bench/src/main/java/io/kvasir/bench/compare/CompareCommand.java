@@ -3,17 +3,13 @@ package io.kvasir.bench.compare;
 import io.kvasir.bench.compare.Comparison.Schedule;
 import io.kvasir.bench.servers.Site;
 import io.kvasir.bench.servers.Target;
-import io.kvasir.bench.servers.Targets;
-import io.kvasir.bench.servers.Variant;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,33 +33,8 @@ public final class CompareCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             defaultValue = "kvasir-direct,kvasir-router",
-            description =
-                    "Targets to measure: kvasir-direct, kvasir-router, kvasir-dynamodb"
-                            + " (AWS SDK), kvasir-dynamodb-http (plain HTTP/1.1),"
-                            + " kvasir-dynamodb-http2, etcd, cassandra, postgresql, mongodb,"
-                            + " grpc-echo. Append @NAME to a Kvasir target to select a variant.")
+            description = "Targets to measure: " + TargetOptions.NAMES)
     private List<String> targets = List.of();
-
-    @Option(
-            names = "--variant",
-            paramLabel = "NAME=CHANGES",
-            description =
-                    "An additional Kvasir cluster with other JVM options or node"
-                            + " settings (\"zgc=-XX:+UseZGC item-cache=0\"), with TLS on all"
-                            + " ports (\"secure=tls\"), or from another"
-                            + " distribution (\"old=build=DIR\"); may be repeated.")
-    private Map<String, String> variants = Map.of();
-
-    @Option(
-            names = "--partitions",
-            split = ",",
-            paramLabel = "N",
-            defaultValue = "1",
-            description =
-                    "Number of partitions to split Kvasir's items into before measuring"
-                            + " (default: 1). An ascending list splits the same cluster further"
-                            + " for each value; other stores are measured once.")
-    private List<Integer> partitions = List.of();
 
     @Option(
             names = "--baseline",
@@ -79,6 +50,7 @@ public final class CompareCommand implements Callable<Integer> {
                             + " comparable.")
     private boolean atOnce;
 
+    @Mixin private TargetOptions clusters = new TargetOptions();
     @Mixin private LoadOptions load = new LoadOptions();
 
     @Mixin private OutputOptions showing = new OutputOptions();
@@ -94,13 +66,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Plan plan = load.plan();
-        if (partitions.isEmpty() || partitions.getFirst() < 1) {
-            throw new InvalidArgumentException(
-                    "partitions is "
-                            + (partitions.isEmpty() ? "empty" : partitions.getFirst())
-                            + "; there must be at least 1");
-        }
-        GrowthCommand.requireGrowth("partitions", 0, partitions);
+        List<Integer> partitions = clusters.partitions();
         if (baseline != null && !targets.contains(baseline)) {
             throw new InvalidArgumentException(
                     "baseline is '" + baseline + "'; it must be one of the targets " + targets);
@@ -109,7 +75,7 @@ public final class CompareCommand implements Callable<Integer> {
         List<Target> chosen = chosen(place);
         directory.during(
                 place,
-                () -> chosen.forEach(Comparison::stopQuietly),
+                () -> chosen.forEach(TargetServers::stopQuietly),
                 () ->
                         showing.show(
                                 screen,
@@ -133,17 +99,6 @@ public final class CompareCommand implements Callable<Integer> {
                         new LoopbackPorts(new SecureRandom()),
                         load.tokens(),
                         load.valueBytes());
-        try {
-            return new Targets(site, variants()).of(targets);
-        } catch (IllegalArgumentException e) {
-            throw new InvalidArgumentException(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private List<Variant> variants() {
-        Stream<Variant> named =
-                variants.entrySet().stream()
-                        .map(variant -> Variant.of(variant.getKey(), variant.getValue()));
-        return Stream.concat(Stream.of(Variant.PLAIN), named).map(cluster::applyTo).toList();
+        return clusters.targets(targets, site, cluster::applyTo);
     }
 }

@@ -3,8 +3,6 @@ package io.kvasir.bench.compare;
 import io.kvasir.bench.compare.Result.FirstMinute;
 import io.kvasir.bench.load.WarmUp;
 import io.kvasir.bench.process.ServerCpu;
-import io.kvasir.bench.process.Signal;
-import io.kvasir.bench.servers.Readiness;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Workload;
@@ -14,7 +12,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -29,12 +26,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator.SplittableGenerator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// A benchmark that measures targets in turns. All servers stay alive, but only those of the
-/// current target run. The others are paused, so their caches and compiled code survive between
-/// turns.
+/// A benchmark that measures targets in turns.
 ///
 /// Targets that share servers are warmed up first and then measured in short turns, because the
 /// machine's speed can change by a third within a minute and must affect all of them equally.
@@ -42,9 +35,6 @@ import org.slf4j.LoggerFactory;
 /// paused may elect a new leader whose JIT compiler has not seen the workload. Clusters see the
 /// same machine speed only when they are loaded simultaneously.
 final class Comparison {
-    private static final Logger LOG = LoggerFactory.getLogger(Comparison.class);
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
-
     /// Long enough for a measurement, and short enough for the machine's speed to stay constant.
     private static final Duration TURN = Duration.ofSeconds(2);
 
@@ -53,6 +43,7 @@ final class Comparison {
 
     private final Plan plan;
     private final List<Target> targets;
+    private final TargetServers servers;
     private final List<Integer> partitions;
     private final Schedule schedule;
     private final Duration turn;
@@ -61,7 +52,6 @@ final class Comparison {
     private final Consumer<String> progress;
     private final SequencedMap<String, Result> results = new LinkedHashMap<>();
     private final Set<String> skipped = ConcurrentHashMap.newKeySet();
-    private final List<Target> partitioned = new ArrayList<>();
 
     /// The targets that have been under load.
     private final Set<Target> used = ConcurrentHashMap.newKeySet();
@@ -102,6 +92,7 @@ final class Comparison {
             Consumer<String> progress) {
         this.plan = plan;
         this.targets = targets;
+        this.servers = new TargetServers(targets, progress);
         this.partitions = partitions;
         this.schedule = schedule;
         this.turn = turn;
@@ -112,15 +103,15 @@ final class Comparison {
 
     /// Starts all servers, measures the targets, and stops the servers even on failure.
     List<Result> run() throws Exception {
-        try {
-            startAll();
+        try (servers) {
+            servers.start(plan.data(), plan.workloads(), partitions.getFirst());
             measureRounds(targets, partitions.getFirst());
             for (int count : partitions.subList(1, partitions.size())) {
-                splitFurther(count);
-                measureRounds(partitioned, count);
+                servers.splitFurther(count);
+                measuring.forgetWarmUps();
+                atFullLoad.forgetWarmUps();
+                measureRounds(servers.partitioned(), count);
             }
-        } finally {
-            stopAll();
         }
         return List.copyOf(results.sequencedValues());
     }
@@ -134,68 +125,6 @@ final class Comparison {
                     }
                 }
             }
-        }
-    }
-
-    private void startAll() throws Exception {
-        for (Target target : targets) {
-            long start = System.nanoTime();
-            target.start();
-            // Servers that it shares with an earlier target are paused.
-            Signal.CONTINUE.send(target.started());
-            progress.accept(
-                    String.format(
-                            Locale.ROOT,
-                            "%s was ready in %.1f s",
-                            target.name(),
-                            (System.nanoTime() - start) / 1e9));
-            if (isFirstWithItsData(target)) {
-                try (Store store = target.connect()) {
-                    store.prepare();
-                    new DatasetLoader(plan.data(), store).run(plan.workloads(), 0);
-                }
-            }
-            if (split(target, partitions.getFirst())) {
-                partitioned.add(target);
-            }
-            Signal.STOP.send(target.started());
-        }
-    }
-
-    private boolean isFirstWithItsData(Target target) {
-        return targets.stream().limit(targets.indexOf(target)).noneMatch(target::sharesDataWith);
-    }
-
-    private boolean split(Target target, int count) throws InterruptedException {
-        boolean isSplit = target.split(count);
-        if (isSplit && count > 1 && isFirstWithItsData(target)) {
-            progress.accept(target.name() + " has " + count + " partitions");
-        }
-        return isSplit;
-    }
-
-    private void splitFurther(int count) throws Exception {
-        for (Target target : partitioned) {
-            letRun(target.started());
-            Readiness.await(target, RESPONSE_TIMEOUT, target::checkRunning);
-            split(target, count);
-        }
-        measuring.forgetWarmUps();
-        atFullLoad.forgetWarmUps();
-    }
-
-    private void stopAll() {
-        targets.forEach(Comparison::stopQuietly);
-    }
-
-    /// Logs a failure to stop, so that the other targets are still stopped. Synchronized because
-    /// the shutdown hook also stops them.
-    static synchronized void stopQuietly(Target target) {
-        try {
-            Signal.CONTINUE.send(target.started());
-            target.stop();
-        } catch (RuntimeException e) {
-            LOG.warn("{} did not stop", target.name(), e);
         }
     }
 
@@ -263,10 +192,9 @@ final class Comparison {
             throws Exception {
         List<T> done = new ArrayList<>();
         for (Turn each : cycle) {
-            letRun(each.targets().stream().flatMap(target -> target.pids().stream()).toList());
+            servers.letRun(each.targets());
             List<Callable<Optional<T>>> tasks = new ArrayList<>();
             for (Target target : each.targets()) {
-                Readiness.await(target, RESPONSE_TIMEOUT, target::checkRunning);
                 tasks.add(() -> unlessSkipped(target, workload, work));
             }
             try (ExecutorService threads = Executors.newFixedThreadPool(tasks.size())) {
@@ -293,17 +221,6 @@ final class Comparison {
             }
             return Optional.empty();
         }
-    }
-
-    /// Pauses all servers but these, which keep running if they already were.
-    private void letRun(List<Long> needed) {
-        Signal.STOP.send(
-                targets.stream()
-                        .flatMap(target -> target.started().stream())
-                        .filter(pid -> !needed.contains(pid))
-                        .distinct()
-                        .toList());
-        Signal.CONTINUE.send(needed);
     }
 
     private WarmUp.Result warmUp(Target target, Store store, Workload workload, int concurrency)
@@ -337,7 +254,8 @@ final class Comparison {
 
     private void keep(Result result, int count) {
         String target = result.target();
-        boolean isPartitioned = partitioned.stream().map(Target::name).anyMatch(target::equals);
+        boolean isPartitioned =
+                servers.partitioned().stream().map(Target::name).anyMatch(target::equals);
         results.merge(
                 "%s %d %s %d".formatted(result.workload(), result.concurrency(), target, count),
                 result.with(

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.SequencedMap;
+import java.util.function.DoubleUnaryOperator;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -63,6 +65,47 @@ final class SvgChart {
             left += GROWTH_WIDTH + MARGIN;
         }
         return picture.svg + "</svg>\n";
+    }
+
+    /// Shows p99 against the rate, both on logarithmic axes. Points above the chart are drawn at
+    /// its top.
+    static String ofLatency(List<LatencyCurve> curves) {
+        SvgChart chart = new SvgChart(curves.stream().map(LatencyCurve::series).toList());
+        int width = Math.max(2 * PANEL_WIDTH, chart.legendWidth() - MARGIN);
+        int top = MARGIN + INSET;
+        int bottom = top + PANEL_HEIGHT;
+        chart.begin(width + 2 * MARGIN, bottom + MARGIN);
+        chart.text(MARGIN, top - 16, "start", "p99 latency in ms");
+        chart.text(MARGIN + width / 2, bottom + 42, "middle", "requests per second");
+        DoubleUnaryOperator yOf =
+                millis -> bottom - PANEL_HEIGHT * Math.log10(Math.clamp(millis, 1, 1000)) / 3;
+        for (int millis = 1; millis <= 1000; millis *= 10) {
+            int y = (int) yOf.applyAsDouble(millis);
+            String colour = millis == LatencyCurve.P99_MILLIS_GOAL ? "#495057" : "#e9ecef";
+            chart.add("<path d=\"M %d %d h %d\" stroke=\"%s\"/>%n", MARGIN, y, width, colour);
+            chart.text(MARGIN - 8, y + 4, "end", Integer.toString(millis));
+        }
+        LongSummaryStatistics rates =
+                curves.stream()
+                        .flatMap(curve -> curve.points().stream())
+                        .mapToLong(LatencyCurve.Point::rate)
+                        .summaryStatistics();
+        double span = Math.max(1, Math.log((double) rates.getMax() / rates.getMin()));
+        DoubleUnaryOperator xOf = rate -> MARGIN + width * Math.log(rate / rates.getMin()) / span;
+        for (long rate = rates.getMin(); rate <= rates.getMax(); rate *= 2) {
+            String label = String.format(Locale.ROOT, "%,d", rate);
+            chart.text((int) xOf.applyAsDouble((double) rate), bottom + 20, "middle", label);
+        }
+        for (LatencyCurve curve : curves) {
+            String colour = chart.colours.getOrDefault(curve.series(), COLOURS[0]);
+            StringBuilder line = new StringBuilder();
+            for (LatencyCurve.Point point : curve.points()) {
+                double x = xOf.applyAsDouble((double) point.rate());
+                line.append(chart.point(x, yOf.applyAsDouble(point.p99Millis()), colour));
+            }
+            chart.polyline(line, colour);
+        }
+        return chart.svg + "</svg>\n";
     }
 
     private void latencies(String workload, List<Step> steps, int left, int top) {
@@ -137,11 +180,7 @@ final class SvgChart {
         }
         int width = 2 * (PANEL_WIDTH + 2 * MARGIN);
         int height = LEGEND_HEIGHT + workloads.size() * (PANEL_HEIGHT + 2 * MARGIN);
-        begin(
-                Math.max(
-                        width,
-                        MARGIN + colours.keySet().stream().mapToInt(SvgChart::legendWidth).sum()),
-                height);
+        begin(Math.max(width, legendWidth()), height);
         int top = LEGEND_HEIGHT + MARGIN;
         for (var workload : workloads.entrySet()) {
             curves(workload.getKey(), workload.getValue(), MARGIN, top);
@@ -150,6 +189,10 @@ final class SvgChart {
         }
         svg.append("</svg>\n");
         return svg.toString();
+    }
+
+    private int legendWidth() {
+        return MARGIN + colours.keySet().stream().mapToInt(SvgChart::legendWidth).sum();
     }
 
     private static int legendWidth(String name) {

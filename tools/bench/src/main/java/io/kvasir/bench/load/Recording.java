@@ -23,7 +23,7 @@ public final class Recording {
         latencies.recordValue(Math.min(LATENCY_MICROS_MAX, TimeUnit.NANOSECONDS.toMicros(nanos)));
     }
 
-    public void failed(Exception failure) {
+    public void failed(Throwable failure) {
         errors.increment();
         if (failure instanceof TransactionCanceledException) {
             cancelled.increment();

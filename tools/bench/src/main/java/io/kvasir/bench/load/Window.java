@@ -32,7 +32,10 @@ public record Window(
     ///
     /// @param time the time elapsed since then
     public static Window sinceLast(Load load, Duration time) {
-        Recording recording = load.recording();
+        return of(load.recording(), time);
+    }
+
+    static Window of(Recording recording, Duration time) {
         return new Window(
                 time,
                 recording.takeLatencies(),

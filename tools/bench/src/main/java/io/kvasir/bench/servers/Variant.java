@@ -74,19 +74,18 @@ public record Variant(
         return new Variant(name, javaOptions, nodeSettings, build, tls, true);
     }
 
+    public Variant withJavaOption(String option) {
+        List<String> options = new ArrayList<>(javaOptions);
+        options.add(option);
+        return new Variant(name, options, nodeSettings, build, tls, production);
+    }
+
     /// Returns the JVM options that follow, and so override, those of a local cluster.
     List<String> javaOptionsOf(Role role) {
-        boolean hasCollector =
-                javaOptions.stream().anyMatch(each -> each.matches("-XX:\\+Use\\w+GC"));
         List<String> options = new ArrayList<>();
-        if (production || hasCollector) {
-            options.add("-XX:-UseSerialGC");
-        }
         if (production) {
             options.add("-Xmx2g");
-            if (!hasCollector) {
-                options.add("-XX:+UseG1GC");
-            }
+            options.add("-XX:+UseG1GC");
             if (role == Role.CONTROL_PLANE) {
                 options.add("-XX:TieredStopAtLevel=4");
             }

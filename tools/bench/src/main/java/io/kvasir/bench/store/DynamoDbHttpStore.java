@@ -9,6 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 
 /// A plain HTTP client for a DynamoDB endpoint. It sends the requests of [DynamoDbStore], but built
@@ -48,14 +53,26 @@ public final class DynamoDbHttpStore implements Store {
     }
 
     @Override
-    public void perform(Operation operation) throws IOException {
-        switch (operation) {
+    public void perform(Operation operation) throws IOException, InterruptedException {
+        try {
+            start(operation).get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+        }
+    }
+
+    @Override
+    public Optional<ScheduledExecutorService> eventLoop() {
+        return Optional.of(posts.loop);
+    }
+
+    @Override
+    public CompletableFuture<?> start(Operation operation) {
+        return switch (operation) {
             case Operation.Put(long key, Bytes value) -> put(key, value);
             case Operation.Get(long key, Freshness freshness) -> get(key, freshness);
-            case Operation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
-                get(key, freshness);
-                put(key, value);
-            }
+            case Operation.ReadThenPut(long key, Bytes value, Freshness freshness) ->
+                    get(key, freshness).thenCompose(_ -> put(key, value));
             case Operation.PutIn(long collection, long place, Bytes value) ->
                     send(
                             "PutItem",
@@ -96,11 +113,11 @@ public final class DynamoDbHttpStore implements Store {
             case Operation.Featured _, Operation.Transfer _ ->
                     throw new IllegalArgumentException("" + operation);
             case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
-        }
+        };
     }
 
-    private void put(long key, Bytes value) throws IOException {
-        send("PutItem", item(key, value));
+    private CompletableFuture<?> put(long key, Bytes value) {
+        return send("PutItem", item(key, value));
     }
 
     private static String item(long key, Bytes value) {
@@ -114,8 +131,8 @@ public final class DynamoDbHttpStore implements Store {
         return Base64.getEncoder().encodeToString(value.array());
     }
 
-    private void get(long key, Freshness freshness) throws IOException {
-        send(
+    private CompletableFuture<?> get(long key, Freshness freshness) {
+        return send(
                 "GetItem",
                 """
                 {"TableName":"%s","Key":{"k":{"S":"%s"}},"ConsistentRead":%b}
@@ -126,8 +143,8 @@ public final class DynamoDbHttpStore implements Store {
                                 freshness == Freshness.STRONG));
     }
 
-    private void count(String key) throws IOException {
-        send(
+    private CompletableFuture<?> count(String key) {
+        return send(
                 "UpdateItem",
                 """
                 {"TableName":"%s","Key":{"k":{"S":"%s"}},
@@ -138,33 +155,32 @@ public final class DynamoDbHttpStore implements Store {
                         .formatted(DynamoDbStore.ITEMS, key, Long.MAX_VALUE));
     }
 
-    private void putAll(List<Long> keys, Bytes value) throws IOException {
-        send(
+    private CompletableFuture<?> putAll(List<Long> keys, Bytes value) {
+        return send(
                 "TransactWriteItems",
                 keys.stream()
                         .map(key -> "{\"Put\":" + item(key, value) + "}")
                         .collect(Collectors.joining(",", "{\"TransactItems\":[", "]}")));
     }
 
-    private void send(String operation, String body) throws IOException {
-        HttpPosts.Reply reply =
-                posts.post(
-                        Map.of(
-                                "x-amz-target",
-                                TARGET_PREFIX + operation,
-                                "x-amz-date",
-                                "20260101T000000Z",
-                                "authorization",
-                                UNSIGNED,
-                                "content-type",
-                                "application/x-amz-json-1.0"),
-                        body.getBytes(StandardCharsets.ISO_8859_1));
-        if (reply.status() != 200) {
-            throw new IOException(
-                    reply.status()
-                            + " "
-                            + new String(reply.body().array(), StandardCharsets.UTF_8));
-        }
+    private CompletableFuture<?> send(String operation, String body) {
+        Map<String, String> headers =
+                Map.of(
+                        "x-amz-target",
+                        TARGET_PREFIX + operation,
+                        "x-amz-date",
+                        "20260101T000000Z",
+                        "authorization",
+                        UNSIGNED,
+                        "content-type",
+                        "application/x-amz-json-1.0");
+        return posts.post(headers, body.getBytes(StandardCharsets.ISO_8859_1))
+                .thenAccept(reply -> {
+                    if (reply.status() != 200) {
+                        String text = new String(reply.body().array(), StandardCharsets.UTF_8);
+                        throw new CompletionException(new IOException(reply.status() + " " + text));
+                    }
+                });
     }
 
     @Override

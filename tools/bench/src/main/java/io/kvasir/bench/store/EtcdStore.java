@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
 import io.kvasir.bench.store.EtcdMessages.KeyValue;
 import io.kvasir.bench.store.EtcdMessages.Marshaller;
 import io.kvasir.bench.workload.Operation;
@@ -14,6 +15,7 @@ import io.kvasir.bench.workload.Operation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -109,6 +111,43 @@ public final class EtcdStore implements Store {
                                             .map(key -> EtcdMessages.put(key(key), value.array()))
                                             .toList()));
         }
+    }
+
+    @Override
+    public CompletableFuture<?> start(Operation operation) {
+        return switch (operation) {
+            case Operation.Put(long key, Bytes value) ->
+                    start(PUT, EtcdMessages.put(key(key), value.array()));
+            case Operation.Get(long key, Freshness freshness) when freshness == Freshness.STRONG ->
+                    start(RANGE, EtcdMessages.range(key(key), false));
+            default -> Store.super.start(operation);
+        };
+    }
+
+    private CompletableFuture<?> start(MethodDescriptor<byte[], byte[]> method, byte[] request) {
+        CompletableFuture<byte[]> response = new CompletableFuture<>();
+        ClientCalls.asyncUnaryCall(
+                leader.newCall(
+                        method,
+                        CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)),
+                request,
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(byte[] value) {
+                        response.complete(value);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        response.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        // The response has completed the future.
+                    }
+                });
+        return response;
     }
 
     private void get(long key, Freshness freshness) {

@@ -1,61 +1,97 @@
 package io.kvasir.bench.store;
 
-import io.kvasir.model.Bytes;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.Map;
-import org.apache.http.client.config.RequestConfig;
-import org.apache.http.client.methods.CloseableHttpResponse;
-import org.apache.http.client.methods.HttpPost;
-import org.apache.http.entity.ByteArrayEntity;
-import org.apache.http.impl.client.CloseableHttpClient;
-import org.apache.http.impl.client.HttpClients;
-import org.apache.http.util.EntityUtils;
+import java.util.concurrent.CompletableFuture;
 
-/// An HTTP/1.1 client with one connection per caller.
-final class Http1Posts implements HttpPosts {
-    private static final int TIMEOUT_MILLIS = 30_000;
+/// An HTTP/1.1 client with one connection per request in flight.
+final class Http1Posts extends HttpPosts {
+    /// Most recently used first. Only the event loop uses this and the next field.
+    private final Deque<Channel> idle = new ArrayDeque<>();
 
-    private final String url;
-    private final CloseableHttpClient client;
+    private final Map<Channel, CompletableFuture<Reply>> busy = new HashMap<>();
 
     Http1Posts(HttpEndpoint endpoint) {
-        url = endpoint.url().toString();
-        client =
-                HttpClients.custom()
-                        .setSSLContext(endpoint.tls().orElse(null))
-                        .setMaxConnTotal(DynamoDbStore.CONNECTIONS_MAX)
-                        .setMaxConnPerRoute(DynamoDbStore.CONNECTIONS_MAX)
-                        .setDefaultRequestConfig(
-                                RequestConfig.custom()
-                                        .setConnectionRequestTimeout(TIMEOUT_MILLIS)
-                                        .setConnectTimeout(TIMEOUT_MILLIS)
-                                        .setSocketTimeout(TIMEOUT_MILLIS)
-                                        .build())
-                        .disableAutomaticRetries()
-                        .disableContentCompression()
-                        .disableCookieManagement()
-                        .build();
+        super(endpoint);
     }
 
     @Override
-    public Reply post(Map<String, String> headers, byte[] body) throws IOException {
-        HttpPost request = new HttpPost(url);
-        headers.forEach(request::setHeader);
-        request.setEntity(new ByteArrayEntity(body));
-        try (CloseableHttpResponse reply = client.execute(request)) {
-            return new Reply(
-                    reply.getStatusLine().getStatusCode(),
-                    Bytes.ofOwned(EntityUtils.toByteArray(reply.getEntity())));
+    void write(FullHttpRequest request, CompletableFuture<Reply> reply) {
+        Channel connection = idle.pollFirst();
+        if (connection != null) {
+            send(connection, request, reply);
+            return;
         }
+        ChannelFuture opening =
+                connect(
+                        "http/1.1",
+                        pipeline ->
+                                pipeline.addLast(
+                                        new IdleStateHandler(0, 0, TIMEOUT_SECONDS),
+                                        new HttpClientCodec(),
+                                        new HttpObjectAggregator(REPLY_BYTES_MAX),
+                                        new Replies()));
+        opening.addListener(opened -> {
+            if (opened.isSuccess()) {
+                send(opening.channel(), request, reply);
+            } else {
+                reply.completeExceptionally(opened.cause());
+            }
+        });
     }
 
-    @Override
-    public void close() {
-        try {
-            client.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private void send(Channel connection, FullHttpRequest request, CompletableFuture<Reply> reply) {
+        busy.put(connection, reply);
+        var _ = connection.writeAndFlush(request, connection.voidPromise());
+    }
+
+    private final class Replies extends SimpleChannelInboundHandler<FullHttpResponse> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext on, FullHttpResponse response) {
+            CompletableFuture<Reply> caller = busy.remove(on.channel());
+            if (HttpUtil.isKeepAlive(response)) {
+                idle.addFirst(on.channel());
+            } else {
+                var _ = on.close();
+            }
+            if (caller != null) {
+                caller.complete(Reply.of(response));
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext on, Object event) {
+            if (event instanceof IdleStateEvent) {
+                exceptionCaught(on, closed());
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext on) {
+            exceptionCaught(on, closed());
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext on, Throwable cause) {
+            idle.remove(on.channel());
+            CompletableFuture<Reply> caller = busy.remove(on.channel());
+            if (caller != null) {
+                caller.completeExceptionally(cause);
+            }
+            var _ = on.close();
         }
     }
 }

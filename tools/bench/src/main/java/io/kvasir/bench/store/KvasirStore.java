@@ -23,6 +23,7 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /// A store accessed with Kvasir's Java client, through routers or directly on the storage nodes.
@@ -121,6 +122,18 @@ public final class KvasirStore implements Store {
             case Operation.Transfer(long from, long to) -> transfer(from, to);
             case Operation.Featured featured -> features.perform(featured);
         }
+    }
+
+    @Override
+    public CompletableFuture<?> start(Operation operation) {
+        return switch (operation) {
+            case Operation.Put(long key, Bytes value) ->
+                    client.async().put(PutItem.into(ITEMS, item(key, value)));
+            case Operation.Get(long key, Freshness freshness) ->
+                    client.async()
+                            .get(GetItem.from(ITEMS, key(key)).consistency(consistency(freshness)));
+            default -> Store.super.start(operation);
+        };
     }
 
     private void transfer(long from, long to) {

@@ -2,6 +2,9 @@ package io.kvasir.bench.store;
 
 import io.kvasir.bench.workload.Operation;
 import io.kvasir.bench.workload.Workload;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 
 /// A client of a benchmarked store.
 public interface Store extends AutoCloseable {
@@ -22,6 +25,26 @@ public interface Store extends AutoCloseable {
     ///
     /// @throws Exception if the operation failed or its outcome is unknown
     void perform(Operation operation) throws Exception;
+
+    /// Starts an operation without blocking. Stores override it for the operations of `bench
+    /// latency`, whose client must take little CPU time.
+    default CompletableFuture<?> start(Operation operation) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        Thread.startVirtualThread(() -> {
+            try {
+                perform(operation);
+                ended.complete(true);
+            } catch (Exception e) {
+                ended.completeExceptionally(e);
+            }
+        });
+        return ended;
+    }
+
+    /// The client's own thread, if it has one on which `start` needs no wake-up.
+    default Optional<ScheduledExecutorService> eventLoop() {
+        return Optional.empty();
+    }
 
     @Override
     void close();

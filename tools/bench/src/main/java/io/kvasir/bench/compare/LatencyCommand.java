@@ -1,0 +1,185 @@
+package io.kvasir.bench.compare;
+
+import io.kvasir.bench.process.CollectorLogs;
+import io.kvasir.bench.servers.Site;
+import io.kvasir.bench.servers.Target;
+import io.kvasir.bench.workload.Dataset;
+import io.kvasir.bench.workload.Workload;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.port.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The command that measures latency against the request rate.
+@Command(
+        name = "latency",
+        description = {
+            "Finds the highest request rate at which p99 latency stays below 10 ms.",
+            "Requests arrive at random (Poisson): 80%% strong reads and 20%% puts of 1 KB. Servers"
+                    + " have production settings, and the Java client sends idempotency tokens."
+        },
+        mixinStandardHelpOptions = true)
+public final class LatencyCommand implements Callable<Integer> {
+    private static final int VALUE_BYTES = 1024;
+    private static final int SECONDS_MAX = 86_400;
+
+    private final Screen screen;
+
+    @Option(
+            names = "--targets",
+            split = ",",
+            paramLabel = "NAME",
+            defaultValue = "kvasir-dynamodb-http,kvasir-router,etcd",
+            description = "Targets to measure (default: ${DEFAULT-VALUE}): " + TargetOptions.NAMES)
+    private List<String> names = List.of();
+
+    @Option(
+            names = "--rates",
+            split = ",",
+            paramLabel = "N",
+            description = "Measure these requests per second, in this order, instead of searching.")
+    private List<Long> rates = List.of();
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "20",
+            paramLabel = "N",
+            description = "Seconds to measure each rate (default: 20).")
+    private int seconds;
+
+    @Option(
+            names = "--warm-up",
+            defaultValue = "240",
+            paramLabel = "N",
+            description =
+                    "Maximum warm-up of each target, in seconds (default: 240). It ends early when"
+                            + " the JIT compilers are idle.")
+    private int warmUp;
+
+    @Option(
+            names = "--items",
+            defaultValue = "10000",
+            paramLabel = "N",
+            description = "Items to load before measuring (default: 10000).")
+    private long items;
+
+    @Option(
+            names = "--picture",
+            paramLabel = "FILE",
+            description = "Write an SVG of p99 latency against the rate.")
+    private @Nullable Path picture;
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
+    @Mixin private TargetOptions clusters = new TargetOptions();
+    @Mixin private WorkDirectory directory = new WorkDirectory();
+
+    public LatencyCommand(Screen screen) {
+        this.screen = screen;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        require("seconds", seconds, 1, SECONDS_MAX);
+        require("warm-up", warmUp, 0, SECONDS_MAX);
+        require("items", items, 4, Integer.MAX_VALUE);
+        rates.forEach(rate -> require("rates", rate, 1, 1_000_000));
+        List<Integer> partitions = clusters.partitions();
+        Path place = directory.path("kvasir-latency");
+        CollectorLogs logs = new CollectorLogs(place);
+        List<Target> targets =
+                clusters.targets(
+                        names,
+                        new Site(place, new LoopbackPorts(new SecureRandom()), true, VALUE_BYTES),
+                        variant -> variant.inProduction().withJavaOption(logs.javaOption()));
+        TargetServers servers = new TargetServers(targets, screen.err()::println);
+        directory.during(
+                place,
+                servers::close,
+                () -> {
+                    Files.createDirectories(place);
+                    show(measure(servers, targets, partitions, logs));
+                });
+        return 0;
+    }
+
+    private static void require(String option, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw new InvalidArgumentException(
+                    option + " is " + value + "; it must be " + min + " to " + max);
+        }
+    }
+
+    private List<LatencyCurve> measure(
+            TargetServers servers,
+            List<Target> targets,
+            List<Integer> partitions,
+            CollectorLogs logs)
+            throws Exception {
+        Dataset data = new Dataset(items, VALUE_BYTES, 1, 1);
+        servers.start(data, List.of(Workload.WRITE), partitions.getFirst());
+        List<LatencyCurve> curves = new ArrayList<>();
+        for (int count : partitions) {
+            boolean isFirst = count == partitions.getFirst();
+            if (!isFirst) {
+                servers.splitFurther(count);
+            }
+            for (Target target : isFirst ? targets : servers.partitioned()) {
+                servers.letRun(List.of(target));
+                try (var probe = new LatencyProbe(target, data, logs, screen.err()::println)) {
+                    int shown = servers.partitioned().contains(target) ? count : 0;
+                    curves.add(new LatencyCurve(target.name(), shown, points(probe)));
+                }
+            }
+        }
+        return curves;
+    }
+
+    private List<LatencyCurve.Point> points(LatencyProbe probe) throws Exception {
+        probe.warmUp(Duration.ofSeconds(warmUp));
+        Duration time = Duration.ofSeconds(seconds);
+        List<LatencyCurve.Point> points = new ArrayList<>();
+        for (long rate : rates) {
+            points.add(probe.measure(rate, time));
+        }
+        return rates.isEmpty() ? LatencyCurve.search(rate -> probe.measure(rate, time)) : points;
+    }
+
+    private void show(List<LatencyCurve> curves) throws IOException {
+        if (json) {
+            List<?> results = curves.stream().map(LatencyCurve::json).toList();
+            screen.out().println(Json.object().put("results", results).text());
+        } else {
+            for (LatencyCurve curve : curves) {
+                TextTable table = new TextTable(LatencyCurve.HEADINGS);
+                curve.points().forEach(point -> table.row(point.cells()));
+                screen.out().println(curve.series() + ": " + summary(curve));
+                screen.out().println(table.rendered(0));
+            }
+            screen.out().println("Latencies and pauses are in ms, and CPU time is per request.");
+        }
+        if (picture != null) {
+            Files.writeString(picture, SvgChart.ofLatency(curves));
+        }
+    }
+
+    private static String summary(LatencyCurve curve) {
+        return curve.highestRate() == 0
+                ? "p99 is not below 10 ms at any rate"
+                : "p99 is below 10 ms at " + curve.highestRate() + " requests per second";
+    }
+}

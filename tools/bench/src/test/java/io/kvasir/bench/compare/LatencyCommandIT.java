@@ -1,0 +1,48 @@
+package io.kvasir.bench.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LatencyCommandIT {
+    @TempDir Path directory;
+
+    private final CommandRun command = new CommandRun();
+
+    @Test
+    @Tag("soak")
+    void drawsACurveForEachApi() throws IOException {
+        Path picture = directory.resolve("latency.svg");
+
+        int status =
+                command.run(
+                        "bench",
+                        "latency",
+                        "--targets=kvasir-dynamodb-http,kvasir-router",
+                        "--rates=50,100",
+                        "--seconds=1",
+                        "--warm-up=0",
+                        "--items=100",
+                        "--picture=" + picture,
+                        "--dir=" + directory,
+                        "--json");
+
+        assertThat(status).as(command.errors()).isZero();
+        assertThat(command.results())
+                .allMatch(result -> result.containsKey("highest_rate"))
+                .map(result -> result.get("target"))
+                .containsExactly("kvasir-dynamodb-http", "kvasir-router");
+        assertThat(picture).content().contains("kvasir-dynamodb-http", "kvasir-router");
+        assertThat(directory.resolve("kvasir-latency")).doesNotExist();
+    }
+
+    @Test
+    void rejectsOptionOutOfRange() {
+        assertThat(command.run("bench", "latency", "--rates=500,0")).isEqualTo(2);
+        assertThat(command.errors()).contains("rates is 0");
+    }
+}
