@@ -27,7 +27,7 @@ class LibraryLogsTest {
         root.addAppender(written);
         LibraryLogs.join();
         java.util.logging.Logger.getLogger("io.opentelemetry.exporter.Http").severe("failed");
-        java.util.logging.Logger.getLogger("io.grpc.Server").severe("failed");
+        java.util.logging.Logger.getLogger("io.netty.Server").severe("failed");
         assertThat(written.list)
                 .extracting(event -> event.getLevel().toString())
                 .containsExactly("WARN", "ERROR");
@@ -38,7 +38,7 @@ class LibraryLogsTest {
         written.start();
         root.addAppender(written);
         LibraryLogs.join();
-        var library = java.util.logging.Logger.getLogger("io.grpc.netty.NettyServer");
+        var library = java.util.logging.Logger.getLogger("io.netty.Server");
         library.log(Level.INFO, "started all channels");
         library.log(Level.WARNING, "a connection broke");
         assertThat(written.list)
