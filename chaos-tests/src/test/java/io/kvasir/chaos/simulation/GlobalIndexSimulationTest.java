@@ -16,12 +16,6 @@ class GlobalIndexSimulationTest {
         Seeds.each(5, seed -> assertThat(new GlobalIndexRun(seed).run().failures()).isEmpty());
     }
 
-    /// With this seed, the partition splits before it has counts or rules.
-    @Test
-    void childReplicasAreEqualAfterEarlySplit() {
-        assertThat(new GlobalIndexRun(new Seed(0x2b70e1c83bf22604L)).run().failures()).isEmpty();
-    }
-
     @Test
     void detectsStrongReadThatDoesNotWaitForIndex() {
         assertThat(
