@@ -174,9 +174,10 @@ final class RouterEndpoint {
                         }
                     }
                 };
-        if (!exchange().send(message, deadline, callback)) {
-            // The call has just ended. Try one new call, and fail if that has ended too.
-            Exchange next = exchange();
+        Exchange current = exchange();
+        if (!current.send(message, deadline, callback)) {
+            // The call has just ended. Try one new call, unless the router would reject it too.
+            Exchange next = isUnimplemented(current.ending()) ? current : exchange();
             if (!next.send(message, deadline, callback)) {
                 callback.failed(next.ending(), false);
             }

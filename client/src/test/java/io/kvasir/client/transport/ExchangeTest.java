@@ -3,7 +3,14 @@ package io.kvasir.client.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -130,13 +137,14 @@ class ExchangeTest {
     private final RpcServer server = RpcServer.start("127.0.0.1", 0, List.of(router), List.of());
     private final RouterTransport transport = transport(List.of("127.0.0.1:" + server.port()));
 
-    private RouterTransport transport(List<String> addresses) {
+    private RouterTransport transport(List<String> addresses, ClientInterceptor... interceptors) {
         return new RouterTransport(
                 addresses,
                 address ->
                         NettyChannelBuilder.forTarget("dns:///" + address)
                                 .usePlaintext()
                                 .directExecutor()
+                                .intercept(interceptors)
                                 .build(),
                 () -> System.nanoTime() + passed.get());
     }
@@ -236,6 +244,35 @@ class ExchangeTest {
         assertThat(table(get("one"))).isEqualTo(RESPONDED_ALONE);
         assertThat(table(get("two"))).isEqualTo(RESPONDED_ALONE);
         assertThat(router.rejected).hasValue(1);
+    }
+
+    @Test
+    void opensOneCallIfItIsRejectedBeforeItsFirstRequest() {
+        AtomicInteger opened = new AtomicInteger();
+        ClientInterceptor rejectAtOnce =
+                new ClientInterceptor() {
+                    @Override
+                    public <Q, R> ClientCall<Q, R> interceptCall(
+                            MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                        if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+                            return next.newCall(method, options);
+                        }
+                        return new ClientInterceptors.CheckedForwardingClientCall<>(
+                                next.newCall(method, options)) {
+                            @Override
+                            protected void checkedStart(Listener<R> listener, Metadata headers) {
+                                opened.incrementAndGet();
+                                throw Status.UNIMPLEMENTED.asRuntimeException();
+                            }
+                        };
+                    }
+                };
+        try (RouterTransport rejected =
+                transport(List.of("127.0.0.1:" + server.port()), rejectAtOnce)) {
+            var result = get(rejected, "one", Deadline.after(30, TimeUnit.SECONDS));
+            assertThat(table(result)).isEqualTo(RESPONDED_ALONE);
+            assertThat(opened).hasValue(1);
+        }
     }
 
     @Test
