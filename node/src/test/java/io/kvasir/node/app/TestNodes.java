@@ -331,7 +331,10 @@ final class TestNodes implements AutoCloseable {
         return running.entrySet().stream()
                 .filter(each -> {
                     Replica replica = each.getValue().replicas().get(partition);
-                    return replica != null && replica.leadership().ready();
+                    // The proposer learns of a change of leadership a moment after the replica.
+                    return replica != null
+                            && replica.leadership().ready()
+                            && replica.proposer().acceptsCommands();
                 })
                 .map(Map.Entry::getKey)
                 .findFirst();
