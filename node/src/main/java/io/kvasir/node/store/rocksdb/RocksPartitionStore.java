@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -34,6 +36,11 @@ import org.rocksdb.WriteBatch;
 /// The `PartitionStore` on one RocksDB column family.
 final class RocksPartitionStore implements PartitionStore {
     private static final int BATCH_OVERHEAD_BYTES = 32;
+
+    /// An artificial delay of lookups that miss the cache, with which benchmarks imitate a network
+    /// volume.
+    private static final long MISS_DELAY_NANOS =
+            TimeUnit.MICROSECONDS.toNanos(Long.getLong("kvasir.bench.cache-miss-micros", 0));
 
     private final PartitionId partition;
     private final RocksDB database;
@@ -72,6 +79,7 @@ final class RocksPartitionStore implements PartitionStore {
 
     @Override
     public Lookup get(Bytes key, Tier tier) {
+        delayMiss(key, tier);
         Generation generation = acquire();
         try {
             return tier == Tier.CACHE
@@ -85,6 +93,7 @@ final class RocksPartitionStore implements PartitionStore {
     /// Avoids copying the whole value, which costs more than finding it.
     @Override
     public Lookup head(Bytes key, Tier tier) {
+        delayMiss(key, tier);
         Generation generation = acquire();
         try {
             return tier == Tier.CACHE
@@ -96,6 +105,14 @@ final class RocksPartitionStore implements PartitionStore {
             return notCached(e);
         } finally {
             generation.release();
+        }
+    }
+
+    private void delayMiss(Bytes key, Tier tier) {
+        if (MISS_DELAY_NANOS > 0
+                && tier != Tier.CACHE
+                && head(key, Tier.CACHE) instanceof Lookup.NotCached) {
+            LockSupport.parkNanos(MISS_DELAY_NANOS);
         }
     }
 
