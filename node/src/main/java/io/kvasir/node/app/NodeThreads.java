@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -14,6 +16,7 @@ import java.util.function.Consumer;
 /// stack reaches it, so threads outlive everything that was created after them.
 final class NodeThreads {
     private static final long CLOSE_SECONDS_MAX = 10;
+    private static final long IDLE_SECONDS_MAX = 30;
 
     private final Closing parts;
     private final Consumer<Throwable> failed;
@@ -26,6 +29,21 @@ final class NodeThreads {
 
     ExecutorService pool(String name, int threads) {
         ExecutorService pool = TurnQueue.threads(name, threads);
+        parts.add(() -> stop(pool));
+        return pool;
+    }
+
+    /// A pool whose threads end when they are idle.
+    Executor elastic(String name, int threads) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(
+                        threads,
+                        threads,
+                        IDLE_SECONDS_MAX,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform().name(name, 0).factory());
+        pool.allowCoreThreadTimeOut(true);
         parts.add(() -> stop(pool));
         return pool;
     }

@@ -74,7 +74,10 @@ public final class StorageNode implements AutoCloseable {
     private static final String STORAGE_PORT = "storage-port";
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int PROPOSER_THREADS = Math.max(2, CORES);
-    private static final int READ_THREADS = Math.max(4, 2 * CORES);
+    private static final int PAGE_THREADS = Math.max(4, 2 * CORES);
+
+    /// Lookups mostly wait, and a network volume needs many in flight.
+    private static final int LOOKUP_THREADS = Math.max(32, 2 * CORES);
 
     private static final Duration TOKEN_SWEEPS = Duration.ofSeconds(10);
     private static final Duration TTL_SWEEPS = Duration.ofSeconds(1);
@@ -221,8 +224,8 @@ public final class StorageNode implements AutoCloseable {
             RatisReplicationServer raft = parts.add(raft(directory));
             raftPort = raft.port();
             directory.remember(DataDirectory.RAFT_PORT, raftPort);
-            ExecutorService splits = threads.pool("split-", 1);
-            replicas = replicas(store, raft, proposers, splits, hooks);
+            Executor lookups = threads.elastic("store-lookup-", LOOKUP_THREADS);
+            replicas = replicas(store, raft, proposers, lookups, hooks);
             NodeMetrics.bind(registry, replicas);
             indexes = indexFeeder(config, hooks);
             NodeMetrics.bind(registry, indexes, clusterClock::millis);
@@ -232,7 +235,7 @@ public final class StorageNode implements AutoCloseable {
             capacity = new CapacityMeters(registry, System::nanoTime, heartbeats::reportSoon);
             executor = executor(hooks);
             replicas.openStored();
-            rpc = rpc(directory, network, hooks);
+            rpc = rpc(directory, network, lookups, hooks);
             directory.remember(STORAGE_PORT, rpc.port());
             admin = parts.add(admin());
             inspection.listensOn(config.host(), rpc.port(), admin.port());
@@ -360,7 +363,7 @@ public final class StorageNode implements AutoCloseable {
             NodeStore store,
             RatisReplicationServer raft,
             ExecutorService proposers,
-            ExecutorService splits,
+            Executor lookups,
             Hooks hooks) {
         return new Replicas(
                 self,
@@ -372,6 +375,7 @@ public final class StorageNode implements AutoCloseable {
                                 this::addressOf, membership.cluster(), tls.credentials())),
                 faults,
                 Burst.passingOn(proposers),
+                lookups,
                 new ProposerClock(
                         System::nanoTime,
                         clusterClock::millis,
@@ -379,7 +383,7 @@ public final class StorageNode implements AutoCloseable {
                         heartbeats::hasReported),
                 new ProposerMetrics(registry),
                 membership::level,
-                splits,
+                threads.pool("split-", 1),
                 threads.pool("expiry-", 1),
                 hooks.splitSteps(),
                 hooks.moveSteps());
@@ -389,8 +393,9 @@ public final class StorageNode implements AutoCloseable {
         return assignments.node(node).map(Node::storageAddress);
     }
 
-    private RpcServer rpc(DataDirectory directory, NetworkThreads network, Hooks hooks) {
-        DiskReads reads = parts.add(new DiskReads(READ_THREADS));
+    private RpcServer rpc(
+            DataDirectory directory, NetworkThreads network, Executor lookups, Hooks hooks) {
+        DiskReads reads = new DiskReads(lookups, threads.elastic("store-read-", PAGE_THREADS));
         TransferService transfers =
                 parts.add(
                         new TransferService(

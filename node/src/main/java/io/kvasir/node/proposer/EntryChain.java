@@ -11,6 +11,7 @@ import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,41 @@ final class EntryChain {
     /// Returns the view for one evaluation: the store as it will be once all earlier mutations are
     /// applied.
     Function<Bytes, @Nullable Bytes> view(PartitionState state) {
-        Function<Bytes, @Nullable Bytes> view = this::get;
+        return counted(state, this::get);
+    }
+
+    /// Like `view`, but never reads the disk. A record that is not cached appears absent and is
+    /// added to `misses`, which makes the evaluation void.
+    Function<Bytes, @Nullable Bytes> cachedView(PartitionState state, Set<Bytes> misses) {
+        Function<Bytes, @Nullable Bytes> cache =
+                key -> {
+                    Lookup lookup = partition.look(key, Tier.CACHE);
+                    if (lookup instanceof Lookup.NotCached) {
+                        misses.add(key);
+                    }
+                    return lookup instanceof Lookup.Found(Bytes value) ? value : null;
+                };
+        return counted(state, key -> overlay.get(key, cache));
+    }
+
+    /// Adds to `misses` the items that counting these mutations would read from the disk.
+    void addCountingMisses(PartitionState state, List<Mutation> mutations, Set<Bytes> misses) {
+        if (state.tables().counted()) {
+            counting.lookUpSizes(
+                    state.range(),
+                    mutations,
+                    (key, tier) -> {
+                        if (tier == Tier.CACHE) {
+                            return head(key, tier);
+                        }
+                        misses.add(key);
+                        return Lookup.NotCached.INSTANCE;
+                    });
+        }
+    }
+
+    private Function<Bytes, @Nullable Bytes> counted(
+            PartitionState state, Function<Bytes, @Nullable Bytes> view) {
         return state.tables().counted() ? counting.seeing(view) : view;
     }
 

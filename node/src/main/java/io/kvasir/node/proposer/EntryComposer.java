@@ -17,7 +17,9 @@ import io.kvasir.node.proposer.Submission.Operation;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.replication.ReplicatedLog;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ final class EntryComposer {
     private final LeaderClock leaderClock;
     private final Supplier<Level> level;
     private final ItemSizeCache sizes;
+    private final ProposerMetrics metrics;
     private final OperationEvaluator evaluator;
 
     /// The term within which `lastNumber` counts.
@@ -66,6 +69,7 @@ final class EntryComposer {
         this.leaderClock = leaderClock;
         this.level = level;
         this.sizes = sizes;
+        this.metrics = metrics;
         this.evaluator = new OperationEvaluator(clock, leaderClock, metrics);
     }
 
@@ -184,22 +188,20 @@ final class EntryComposer {
             long wallMs = clock.wallMillis().getAsLong();
             long nowNanos = clock.nanos().getAsLong();
             List<Operation> woken = List.of();
+            boolean isFirstTurn = queue.beginTurn(next);
             WriteOutcome early = evaluator.rejection(next, state, nowNanos, wallMs);
             if (early == null) {
                 long version = HybridTime.next(hybridTime, next.command.observedVersion(), wallMs);
                 Commands.Result evaluation =
-                        evaluator.evaluate(
-                                next.command,
-                                version,
-                                state,
-                                chain.overlay.mayLock(),
-                                chain.view(state));
-                List<Mutation> mutations = Tombstones.atLevel(level.get(), evaluation.mutations());
-                int bytesBefore = builder.bytes();
-                if (queue.parkIfLocked(next, evaluation, nowNanos)) {
+                        isFirstTurn
+                                ? evaluateIfCached(next, version, chain, state)
+                                : evaluate(next, version, chain, state, chain.view(state));
+                if (evaluation == null || queue.parkIfLocked(next, evaluation, nowNanos)) {
                     queue.poll();
                     continue;
                 }
+                List<Mutation> mutations = Tombstones.atLevel(level.get(), evaluation.mutations());
+                int bytesBefore = builder.bytes();
                 if (builder.tryAdd(mutations, chain.countsBytesMax(state, mutations))) {
                     woken = queue.releasedBy(mutations);
                     queue.charge(next, builder.bytes() - bytesBefore);
@@ -221,5 +223,35 @@ final class EntryComposer {
         }
         chain.full = evaluated.size() == OPERATIONS_PER_ENTRY_MAX || chain.hasManyTables();
         return !evaluated.isEmpty();
+    }
+
+    /// @return null if the operation waits for its records to be read from the disk
+    private Commands.@Nullable Result evaluateIfCached(
+            Operation operation, long version, EntryChain chain, PartitionState state) {
+        Set<Bytes> misses = new LinkedHashSet<>();
+        Commands.Result evaluation = null;
+        try {
+            evaluation =
+                    evaluate(operation, version, chain, state, chain.cachedView(state, misses));
+            chain.addCountingMisses(state, evaluation.mutations(), misses);
+        } catch (RuntimeException e) {
+            // With misses, the evaluation saw a state that may be impossible.
+            if (misses.isEmpty()) {
+                throw e;
+            }
+        }
+        if (!misses.isEmpty()) {
+            metrics.prefetched.increment();
+        }
+        return queue.parkIfUncached(operation, misses) ? null : evaluation;
+    }
+
+    private Commands.Result evaluate(
+            Operation operation,
+            long version,
+            EntryChain chain,
+            PartitionState state,
+            Function<Bytes, @Nullable Bytes> view) {
+        return evaluator.evaluate(operation.command, version, state, chain.overlay.mayLock(), view);
     }
 }

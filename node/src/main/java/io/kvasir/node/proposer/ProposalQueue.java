@@ -1,5 +1,6 @@
 package io.kvasir.node.proposer;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.proposer.Submission.Operation;
@@ -7,6 +8,7 @@ import io.kvasir.node.queue.FairQueue;
 import io.kvasir.node.store.Mutation;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The work that waits for a proposer. Operations wait in a [FairQueue], so tables take turns and
 /// each keeps its order. Those that must be evaluated again go before them, and system commands go
 /// before all operations. An operation on a locked item is parked until the lock is released or its
-/// wait ends.
+/// wait ends, and one whose records are not cached waits in a [PrefetchQueue].
 ///
 /// Any thread may call `addAll`, `add`, `size` and `hasArrivals`. The rest belongs to the
 /// proposer's loop.
@@ -33,12 +35,14 @@ final class ProposalQueue {
     private final Deque<Operation> first = new ArrayDeque<>();
 
     private final LockQueue<Operation> parked = new LockQueue<>();
+    private final PrefetchQueue prefetches;
     private final Timers timers;
     private final Runnable lockTimerFired;
     private boolean lockTimerRuns;
 
     /// @param lockTimerFired runs on a timer thread, and must make the loop call `onLockTimer`
-    ProposalQueue(Timers timers, Runnable lockTimerFired) {
+    ProposalQueue(PrefetchQueue prefetches, Timers timers, Runnable lockTimerFired) {
+        this.prefetches = prefetches;
         this.timers = timers;
         this.lockTimerFired = lockTimerFired;
     }
@@ -100,6 +104,36 @@ final class ProposalQueue {
         arrivals.charge(operation, bytes);
     }
 
+    /// Begins an operation's turn.
+    ///
+    /// @return whether this is its first, in which `parkIfUncached` must be called
+    boolean beginTurn(Operation operation) {
+        prefetches.release(operation);
+        boolean isFirst = !operation.hasHadTurn;
+        operation.hasHadTurn = true;
+        return isFirst;
+    }
+
+    /// @param misses the store keys that its evaluation did not find in the cache
+    /// @return whether the operation now waits for the disk or was rejected, so that its evaluation
+    ///   is void
+    boolean parkIfUncached(Operation operation, Collection<Bytes> misses) {
+        if (misses.isEmpty() && !prefetches.isBehindAnother(operation)) {
+            return false;
+        }
+        if (prefetches.size() < OPERATIONS_MAX || operation.keyspace == FairQueue.PROTECTED) {
+            prefetches.add(operation, misses);
+        } else {
+            operation.respond(WriteFailures.queueFull(operation.keyspace));
+        }
+        return true;
+    }
+
+    /// Unparks the operations whose records are cached now.
+    void onPrefetched() {
+        first.addAll(prefetches.takeLoaded());
+    }
+
     /// @return whether the operation now waits for a lock, so that its evaluation is void
     boolean parkIfLocked(Operation operation, Commands.Result evaluation, long nowNanos) {
         boolean waits = operation.waitsIn(parked, evaluation, nowNanos);
@@ -135,6 +169,7 @@ final class ProposalQueue {
     /// Rejects everything, because the replica does not lead.
     void rejectAll() {
         unparkAll();
+        first.addAll(prefetches.drain());
         for (Operation next = poll(); next != null; next = poll()) {
             next.respond(WriteFailures.notLeader());
         }

@@ -11,6 +11,7 @@ import io.kvasir.node.proposer.EntryChain.InFlight;
 import io.kvasir.node.proposer.Submission.Operation;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.StoreClosedException;
+import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
@@ -69,14 +70,18 @@ public final class Proposer {
         record Resolved(InFlight inFlight, AppendResult result) implements Event {}
 
         record LockTimer() implements Event {}
+
+        record Prefetched() implements Event {}
     }
 
+    /// @param diskReads loads the records that operations need into the cache
     /// @param level supplies the cluster feature version
     /// @param sizes shared by all proposers of the node
     public Proposer(
             ReplicatedLog log,
             LedPartition partition,
             Executor pool,
+            Executor diskReads,
             ProposerClock clock,
             ProposerMetrics metrics,
             Supplier<Level> level,
@@ -88,7 +93,13 @@ public final class Proposer {
         this.leaderClock = new LeaderClock(clock);
         this.metrics = metrics;
         this.level = level;
-        this.queue = new ProposalQueue(clock.timers(), () -> post(new Event.LockTimer()));
+        PrefetchQueue prefetches =
+                new PrefetchQueue(
+                        diskReads,
+                        key -> partition.head(key, Tier.DISK),
+                        () -> post(new Event.Prefetched()));
+        this.queue =
+                new ProposalQueue(prefetches, clock.timers(), () -> post(new Event.LockTimer()));
         this.composer =
                 new EntryComposer(log, partition, queue, clock, leaderClock, metrics, level, sizes);
     }
@@ -234,6 +245,7 @@ public final class Proposer {
                 case Event.Resolved(InFlight inFlight, AppendResult result) ->
                         onResolved(inFlight, result);
                 case Event.LockTimer _ -> queue.onLockTimer(clock.nanos().getAsLong());
+                case Event.Prefetched _ -> queue.onPrefetched();
             }
         }
         if (!leading) {

@@ -13,6 +13,7 @@ public final class ProposerMetrics {
     final Counter repeated;
     final Counter rejectedFull;
     final Counter expired;
+    final Counter prefetched;
 
     public ProposerMetrics(MeterRegistry registry) {
         batchOperations =
@@ -37,6 +38,10 @@ public final class ProposerMetrics {
         rejectedFull =
                 Counter.builder("kvasir.proposer.queue.full")
                         .description("Operations rejected because a partition's queue was full")
+                        .register(registry);
+        prefetched =
+                Counter.builder("kvasir.proposer.prefetched")
+                        .description("Operations that waited for records that were not cached")
                         .register(registry);
         expired =
                 Counter.builder("kvasir.proposer.expired")

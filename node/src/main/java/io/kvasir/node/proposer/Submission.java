@@ -45,6 +45,13 @@ final class Submission {
         private final int slot;
         int attempts;
 
+        /// Whether it was taken for evaluation before. Only the first time may it wait for the disk
+        /// in the [PrefetchQueue].
+        boolean hasHadTurn;
+
+        /// Whether later operations on its items must wait for it.
+        boolean isPrefetching;
+
         private Operation(Command command, long deadlineNanos, Submission owner, int slot) {
             this.command = command;
             this.deadlineNanos = deadlineNanos;

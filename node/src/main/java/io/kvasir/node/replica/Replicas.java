@@ -58,6 +58,7 @@ public final class Replicas {
     private final LeaderReadIndex leaderReadIndex;
     private final FaultHandler faults;
     private final Executor proposers;
+    private final Executor diskReads;
     private final ProposerClock clock;
     private final ProposerMetrics metrics;
     private final ItemSizeCache sizes = ItemSizeCache.forHeap();
@@ -77,7 +78,8 @@ public final class Replicas {
     private volatile Consumer<Replica> indexChangeListener = _ -> {};
 
     /// @param self this node with its current storage id
-    /// @param proposers runs the proposers, which may block on disk I/O
+    /// @param proposers runs the proposers, which rarely block on disk I/O
+    /// @param diskReads loads the records that writes need into the cache
     /// @param level the cluster feature version, which limits the formats stored
     /// @param splits a single thread that finishes splits and blocks on disk I/O
     /// @param expiry runs TTL sweeps, which block on disk I/O
@@ -89,6 +91,7 @@ public final class Replicas {
             LeaderReadIndex leaderReadIndex,
             FaultHandler faults,
             Executor proposers,
+            Executor diskReads,
             ProposerClock clock,
             ProposerMetrics metrics,
             Supplier<Level> level,
@@ -104,6 +107,7 @@ public final class Replicas {
         this.leaderReadIndex = leaderReadIndex;
         this.faults = faults;
         this.proposers = proposers;
+        this.diskReads = diskReads;
         this.clock = clock;
         this.metrics = metrics;
         this.level = level;
@@ -287,7 +291,8 @@ public final class Replicas {
                         leaderReadIndex,
                         (its, partition) ->
                                 new Proposer(
-                                        its, partition, proposers, clock, metrics, level, sizes));
+                                        its, partition, proposers, diskReads, clock, metrics, level,
+                                        sizes));
         running.put(machine.partition(), replica);
         replica.onSplit(() -> onSplit(replica));
         replica.onIndexChange(() -> indexChangeListener.accept(replica));

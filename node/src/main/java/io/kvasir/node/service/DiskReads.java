@@ -14,30 +14,31 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// An executor of reads that runs short cached reads on the calling thread and all others on a
-/// small pool that may block on disk I/O. Tables take turns at the pool.
-public final class DiskReads implements AutoCloseable {
+/// An executor of reads that runs short cached reads on the calling thread and all others on pools
+/// that may block on disk I/O. Tables take turns at each pool.
+public final class DiskReads {
     static final int WAITING_MAX = 4096;
 
     /// The estimated disk traffic for one item.
     private static final int BLOCK_BYTES = 4096;
 
-    /// The estimated items of a range read, whose size is not known beforehand: one full turn.
-    static final int PAGE = FairQueue.TURN_BYTES / BLOCK_BYTES;
+    /// The item count of a range read, whose size is not known beforehand. It takes a full turn.
+    static final int PAGE = Integer.MAX_VALUE;
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(50);
-    private static final int KEEP_ALIVE_SECONDS = 30;
 
-    private final Executor pool;
-    private final Runnable end;
-    private final FairQueue<Read<?>> waiting = new FairQueue<>(WAITING_MAX, Read::keyspace);
+    private final Pool lookups;
+    private final Pool pages;
+
+    private record Pool(Executor threads, FairQueue<Read<?>> waiting) {
+        Pool(Executor threads) {
+            this(threads, new FairQueue<>(WAITING_MAX, Read::keyspace));
+        }
+    }
 
     private record Read<T>(
             int keyspace,
@@ -50,24 +51,11 @@ public final class DiskReads implements AutoCloseable {
         }
     }
 
-    /// @param pool runs reads that may block on disk I/O
-    public DiskReads(Executor pool) {
-        this.pool = pool;
-        this.end = () -> {};
-    }
-
-    public DiskReads(int threads) {
-        ThreadPoolExecutor bounded =
-                new ThreadPoolExecutor(
-                        threads,
-                        threads,
-                        KEEP_ALIVE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform().name("store-read-", 0).factory());
-        bounded.allowCoreThreadTimeOut(true);
-        pool = bounded;
-        end = bounded::shutdown;
+    /// @param lookups runs reads by key, which mostly wait for the disk
+    /// @param pages runs range reads, which also need much CPU time
+    public DiskReads(Executor lookups, Executor pages) {
+        this.lookups = new Pool(lookups);
+        this.pages = new Pool(pages);
     }
 
     /// The future fails with a `RejectedException` if the queue is full and this keyspace has the
@@ -82,9 +70,10 @@ public final class DiskReads implements AutoCloseable {
             return CompletableFuture.completedFuture(cached.get());
         }
         Read<T> queued = new Read<>(keyspace, items, caller, read, new CompletableFuture<>());
-        List<Read<?>> rejected = waiting.addAll(List.of(queued));
+        Pool pool = items == PAGE ? pages : lookups;
+        List<Read<?>> rejected = pool.waiting.addAll(List.of(queued));
         if (rejected.isEmpty()) {
-            schedule();
+            schedule(pool);
         } else {
             // A displaced read leaves its task to the new one.
             rejected.forEach(each -> each.result().completeExceptionally(full(each.keyspace())));
@@ -93,18 +82,18 @@ public final class DiskReads implements AutoCloseable {
     }
 
     /// The pool holds one task for each queued read. A task runs whichever read is next.
-    private void schedule() {
+    private static void schedule(Pool pool) {
         try {
-            pool.execute(this::runNext);
+            pool.threads.execute(() -> runNext(pool.waiting));
         } catch (RejectedExecutionException closed) {
-            Objects.requireNonNull(waiting.poll())
+            Objects.requireNonNull(pool.waiting.poll())
                     .result()
                     .completeExceptionally(
                             new RejectedException(ErrorCode.UNAVAILABLE, "the node is stopping"));
         }
     }
 
-    private void runNext() {
+    private static void runNext(FairQueue<Read<?>> waiting) {
         Read<?> next = Objects.requireNonNull(waiting.poll());
         if (next.caller().timeLeftNanos() <= 0) {
             next.result()
@@ -114,7 +103,9 @@ public final class DiskReads implements AutoCloseable {
                                     "the deadline passed while the read was queued for the disk"));
             return;
         }
-        waiting.charge(next, (long) next.items() * BLOCK_BYTES);
+        waiting.charge(
+                next,
+                next.items() == PAGE ? FairQueue.TURN_BYTES : (long) next.items() * BLOCK_BYTES);
         next.run();
     }
 
@@ -142,10 +133,5 @@ public final class DiskReads implements AutoCloseable {
             replica.fail(e);
             throw new RejectedException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
         }
-    }
-
-    @Override
-    public void close() {
-        end.run();
     }
 }

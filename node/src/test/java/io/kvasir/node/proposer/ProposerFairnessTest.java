@@ -18,6 +18,7 @@ import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.transaction.LockedKey;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.store.CorruptionException;
+import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.replication.AppendResult;
@@ -29,9 +30,12 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -48,6 +52,8 @@ class ProposerFairnessTest {
     private static final long WAIT_END = 1;
 
     private final BlockingQueue<Runnable> pool = new LinkedBlockingQueue<>();
+    private final Deque<Runnable> diskReads = new ArrayDeque<>();
+    private final Set<Bytes> uncached = new HashSet<>();
     private long nanos;
     private final Queue<CompletableFuture<AppendResult>> appended = new ArrayDeque<>();
     private final ReplicatedLog log =
@@ -64,13 +70,14 @@ class ProposerFairnessTest {
                     log,
                     new EmptyPartition(),
                     pool::add,
+                    diskReads::add,
                     new ProposerClock(() -> nanos, () -> 1_000),
                     new ProposerMetrics(new SimpleMeterRegistry()),
                     () -> Level.OF_BUILD,
                     new ItemSizeCache(1 << 16));
     private long index;
 
-    private static final class EmptyPartition implements LedPartition {
+    private final class EmptyPartition implements LedPartition {
         @Override
         public PartitionState state() {
             return PartitionState.initial(new PartitionId(1), Epoch.FIRST, KeyRange.ALL);
@@ -78,11 +85,20 @@ class ProposerFairnessTest {
 
         @Override
         public Lookup look(Bytes storeKey, Tier tier) {
-            return Lookup.Absent.INSTANCE;
+            if (!uncached.contains(storeKey)) {
+                return Lookup.Absent.INSTANCE;
+            }
+            assertThat(tier)
+                    .as("the proposer's access to an uncached record")
+                    .isEqualTo(Tier.CACHE);
+            return Lookup.NotCached.INSTANCE;
         }
 
         @Override
         public Lookup head(Bytes storeKey, Tier tier) {
+            if (tier == Tier.DISK) {
+                uncached.remove(storeKey);
+            }
             return Lookup.Absent.INSTANCE;
         }
 
@@ -195,6 +211,66 @@ class ProposerFairnessTest {
 
         assertThat(contenders)
                 .allMatch(each -> each.resultNow().outcome() instanceof TransactionResult.Rejected);
+    }
+
+    @Test
+    void writeOfAnUncachedItemDelaysNoOtherItem() {
+        uncached.add(Space.ITEM.key(key(BUSY, 0)));
+        var cold = submit(BUSY, 1, 10);
+        var warm = submit(QUIET, 1, 10);
+
+        commitNext();
+        assertThat(warm).isCompleted();
+        assertThat(cold).isNotDone();
+
+        diskReads.remove().run();
+        commitNext();
+        assertThat(cold.resultNow().outcomes().getFirst()).isInstanceOf(WriteOutcome.Done.class);
+    }
+
+    @Test
+    void writesOfOneItemKeepTheirOrderWhileItIsLoaded() {
+        Bytes item = Space.ITEM.key(key(BUSY, 0));
+        uncached.add(item);
+        var first = submit(BUSY, 1, 10);
+        runPool();
+        uncached.remove(item);
+        var second = submit(BUSY, 1, 20);
+        runPool();
+        assertThat(appended).isEmpty();
+
+        diskReads.remove().run();
+        commitNext();
+
+        assertThat(first).isCompleted();
+        var overwrite = (WriteOutcome.Done) second.resultNow().outcomes().getFirst();
+        assertThat(overwrite.oldSizeBytes()).isEqualTo(10);
+    }
+
+    @Test
+    void transactionLoadsAllItsItemsAtOnce() {
+        IntStream.of(1, 2, 3).forEach(item -> uncached.add(Space.ITEM.key(sorted(item))));
+        var prepared = prepare("cold", 1, 2, 3);
+        runPool();
+
+        assertThat(diskReads).hasSize(3);
+        diskReads.reversed().forEach(Runnable::run);
+        commitNext();
+        assertThat(prepared.resultNow().outcome()).isInstanceOf(TransactionResult.Accepted.class);
+    }
+
+    @Test
+    void rejectsWritesThatWaitForTheDiskWhenLeadershipEnds() {
+        uncached.add(Space.ITEM.key(key(BUSY, 0)));
+        var cold = submit(BUSY, 1, 10);
+        runPool();
+
+        proposer.onLeadership(new Leadership(2, Optional.empty(), false));
+        runPool();
+        diskReads.remove().run();
+        runPool();
+
+        assertThat(cold.resultNow().outcomes()).containsExactly(WriteFailures.notLeader());
     }
 
     private CompletableFuture<StepReply> prepare(String name, int... items) {

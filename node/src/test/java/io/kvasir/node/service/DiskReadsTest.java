@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +26,7 @@ class DiskReadsTest {
     private static final Caller NO_DEADLINE = new Caller(null, Runnable::run, System::nanoTime);
 
     private final Queue<Runnable> pool = new ArrayDeque<>();
-    private final DiskReads reads = new DiskReads(pool::add);
+    private final DiskReads reads = new DiskReads(pool::add, pool::add);
     private final List<Integer> fromDisk = new ArrayList<>();
 
     @Test
@@ -34,7 +37,7 @@ class DiskReadsTest {
                         .toList();
         assertThat(scans).noneMatch(CompletableFuture::isDone);
 
-        CompletableFuture<Boolean> quiet = read(QUIET, 1, NO_DEADLINE);
+        CompletableFuture<Boolean> quiet = read(QUIET, DiskReads.PAGE, NO_DEADLINE);
         pool.forEach(Runnable::run);
 
         assertThat(quiet).isCompletedWithValue(true);
@@ -42,6 +45,15 @@ class DiskReadsTest {
         Throttling throttling = error(scans.getLast()).getThrottling();
         assertThat(throttling.getCause()).isEqualTo(Throttling.Cause.DISK_QUEUE);
         assertThat(throttling.getKeyspace()).isEqualTo(BUSY);
+    }
+
+    @Test
+    void readByKeyDoesNotWaitForScans() {
+        DiskReads separate = new DiskReads(Runnable::run, pool::add);
+        Function<Tier, Optional<Tier>> cold = tier -> Optional.of(tier).filter(Tier.DISK::equals);
+
+        assertThat(separate.run(BUSY, DiskReads.PAGE, NO_DEADLINE, cold)).isNotDone();
+        assertThat(separate.run(BUSY, 100, NO_DEADLINE, cold)).isCompleted();
     }
 
     @Test
@@ -58,8 +70,9 @@ class DiskReadsTest {
 
     @Test
     void failsReadsAfterClosing() {
-        DiskReads closed = new DiskReads(1);
-        closed.close();
+        ExecutorService threads = Executors.newSingleThreadExecutor();
+        threads.close();
+        DiskReads closed = new DiskReads(threads, threads);
 
         assertThat(error(closed.run(BUSY, 1, NO_DEADLINE, _ -> Optional.empty())).getCode())
                 .isEqualTo(ErrorCode.UNAVAILABLE.number());

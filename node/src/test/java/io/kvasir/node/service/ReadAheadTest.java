@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +32,8 @@ class ReadAheadTest {
 
     private static final Caller CALLER = new Caller(null, Runnable::run, System::nanoTime);
 
-    private final DiskReads reads = new DiskReads(1);
+    private final ExecutorService thread = Executors.newSingleThreadExecutor();
+    private final DiskReads reads = new DiskReads(thread, thread);
     private final ReadAhead ahead = new ReadAhead(reads);
     private final SlowDisk disk = new SlowDisk();
 
@@ -65,7 +68,7 @@ class ReadAheadTest {
 
     @AfterEach
     void close() {
-        reads.close();
+        thread.shutdown();
     }
 
     @Test

@@ -158,6 +158,7 @@ public final class SimulatedNodes {
                         (message, cause) ->
                                 errors.add(server.node() + ": " + message + ": " + cause),
                         server.executor("proposers", TURN_DELAY_MAX),
+                        server.executor("prefetches", TURN_DELAY_MAX),
                         new ProposerClock(
                                 clock.nanos(),
                                 clock.wallMillis(),
@@ -176,7 +177,7 @@ public final class SimulatedNodes {
                 new StorageService(
                         running,
                         new ClusterIdCheck(Optional.empty()),
-                        new DiskReads(Runnable::run),
+                        new DiskReads(Runnable::run, Runnable::run),
                         EVENTUAL_BOUND,
                         // All of them run on one thread.
                         Duration.ZERO,

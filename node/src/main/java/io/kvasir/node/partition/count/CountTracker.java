@@ -82,6 +82,16 @@ public final class CountTracker {
         };
     }
 
+    /// Looks up the previous sizes that `count` needs and the evaluation has not read.
+    public void lookUpSizes(KeyRange owned, List<Mutation> mutations, ItemLookup items) {
+        for (Mutation mutation : mutations) {
+            Bytes key = mutation instanceof Mutation.Put put ? put.key() : deleted(mutation);
+            if (key != null && Space.ITEM.holds(key) && owned.contains(Space.inner(key))) {
+                seen.computeIfAbsent(key, _ -> before(key, items));
+            }
+        }
+    }
+
     /// Counts an evaluation's mutations. Call it before they become visible.
     ///
     /// @param owned the partition's range; data still being merged in is already counted
