@@ -1,6 +1,7 @@
 package io.kvasir.node.app;
 
 import io.kvasir.node.feed.IndexFeeder;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.cache.ItemCache;
@@ -29,6 +30,9 @@ final class NodeMetrics {
                     .strongReference(true)
                     .register(registry);
         }
+        Gauge.builder("kvasir.node.background.share", () -> replicas.pacer().share(Priority.NORMAL))
+                .description("Share of its full speed at which background work may run")
+                .register(registry);
         Gauge.builder("kvasir.node.replicas.quarantined", metrics, NodeMetrics::quarantined)
                 .description("Replicas quarantined because of corruption")
                 .strongReference(true)

@@ -7,6 +7,7 @@ import io.kvasir.node.assignment.Reconciler;
 import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.feed.RoutedIndexPartitions;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.proposer.ClusterClock;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.ProposerMetrics;
@@ -213,7 +214,8 @@ public final class StorageNode implements AutoCloseable {
             inspection = new InspectionService("node", config.id().value(), registry);
             disk = new DiskSpace(config.data());
             disk.bind(registry);
-            NodeStore store = store(directory, hooks);
+            RocksNodeStore rocks =
+                    parts.add(RocksNodeStore.open(directory.store(), memory(config, hooks)));
             assignments = new Assignments(directory);
             clusterClock = clusterClock(config, assignments, hooks.wallClock());
             membership = new ClusterMembership(directory);
@@ -225,7 +227,8 @@ public final class StorageNode implements AutoCloseable {
             raftPort = raft.port();
             directory.remember(DataDirectory.RAFT_PORT, raftPort);
             Executor lookups = threads.elastic("store-lookup-", LOOKUP_THREADS);
-            replicas = replicas(store, raft, proposers, lookups, hooks);
+            replicas = replicas(cached(rocks), raft, proposers, lookups, hooks);
+            rocks.paceCompactions(() -> replicas.pacer().share(Priority.HIGH));
             NodeMetrics.bind(registry, replicas);
             indexes = indexFeeder(config, hooks);
             NodeMetrics.bind(registry, indexes, clusterClock::millis);
@@ -290,9 +293,7 @@ public final class StorageNode implements AutoCloseable {
         indexSweeps.runIf(indexes.hasIndexes());
     }
 
-    private NodeStore store(DataDirectory directory, Hooks hooks) {
-        RocksNodeStore rocks =
-                parts.add(RocksNodeStore.open(directory.store(), memory(config, hooks)));
+    private NodeStore cached(RocksNodeStore rocks) {
         RocksMetrics.bind(registry, rocks);
         ItemCache items = new ItemCache(config.memory().itemCacheBytes());
         NodeMetrics.bind(registry, items);
@@ -478,6 +479,8 @@ public final class StorageNode implements AutoCloseable {
         threads.every(samples, LOAD_SAMPLES, () -> replicas.sampleLoad(System.nanoTime()));
         threads.every(samples, TTL_SWEEPS, replicas::sweepExpired);
         threads.every(threads.loop("count-"), COUNT_SWEEPS, replicas::sweepCounts);
+        // Closed before the loops, which would wait for a slow scan.
+        parts.add(replicas.pacer());
     }
 
     private void loopFailed(Throwable cause) {

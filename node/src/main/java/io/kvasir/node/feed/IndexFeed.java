@@ -65,7 +65,7 @@ final class IndexFeed {
     private final BooleanSupplier logIsFull;
     private final long lagMs;
     private final IndexPressure pressure;
-    private final BackfillPace pace;
+    private volatile long roundBegunNanos;
     private final SlowParts slow = new SlowParts();
     private volatile @Nullable Session session;
     private volatile @Nullable Throwable broken;
@@ -129,7 +129,7 @@ final class IndexFeed {
         this.nanoTime = nanoTime;
         this.logIsFull = logIsFull;
         this.lagMs = lagMs;
-        this.pace = new BackfillPace(nanoTime.getAsLong());
+        this.roundBegunNanos = nanoTime.getAsLong();
         this.respondedNanos = nanoTime.getAsLong() - SlowParts.RESPONSES_NANOS_MAX;
         this.pressure = new IndexPressure(table, index, replica.proposer().indexBacklogs());
     }
@@ -153,8 +153,10 @@ final class IndexFeed {
                 : new Lag(responsive, SlowParts.earlier(silent, behindSinceMs));
     }
 
-    BackfillPace pace() {
-        return pace;
+    /// When the backfill's current round began: some existing items, then the changes made
+    /// meanwhile.
+    long roundBegunNanos() {
+        return roundBegunNanos;
     }
 
     /// The version up to which the index reflects this partition.
@@ -417,7 +419,7 @@ final class IndexFeed {
 
         CompletableFuture<Next> walk() {
             if (part == null) {
-                pace.begin(nanoTime.getAsLong());
+                roundBegunNanos = nanoTime.getAsLong();
             }
             KeyRange owned = state.range().intersection(GlobalKey.keyspaceRange(table));
             KeyRange rest =

@@ -5,6 +5,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.feed.IndexFeed.Next;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.index.IndexFeeds;
 import io.kvasir.node.replica.Replica;
@@ -257,7 +258,9 @@ public final class IndexFeeder implements IndexBarriers {
             }
             case YIELD -> {
                 place.failures = 0;
-                place.notBeforeNanos = place.feed.pace().nextNanos(nanoTime.getAsLong());
+                long now = nanoTime.getAsLong();
+                long round = now - place.feed.roundBegunNanos();
+                place.notBeforeNanos = now + replicas.pacer().pauseNanos(Priority.NORMAL, round);
             }
             case AGAIN -> again(place);
             case REST -> {

@@ -6,6 +6,8 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.pacing.BackgroundPacer;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.bulk.LogTrims;
 import io.kvasir.node.partition.bulk.Tombstones;
@@ -27,10 +29,16 @@ final class BulkSweeps {
 
     private final Map<PartitionId, Map<Integer, Pass>> passes = new ConcurrentHashMap<>();
 
+    private final BackgroundPacer pacer;
+
     /// One pass over a table's tombstones. Another follows when its rules or the partition change.
     ///
     /// @param rest the store keys that remain; null if the pass is complete
     private record Pass(Epoch epoch, long rulesVersion, @Nullable KeyRange rest) {}
+
+    BulkSweeps(BackgroundPacer pacer) {
+        this.pacer = pacer;
+    }
 
     void forget(PartitionId partition) {
         passes.remove(partition);
@@ -78,9 +86,12 @@ final class BulkSweeps {
     }
 
     /// @return the store keys that remain, or null
-    private static @Nullable KeyRange sweepTombstones(Replica leader, @Nullable KeyRange from) {
+    private @Nullable KeyRange sweepTombstones(Replica leader, @Nullable KeyRange from) {
+        BackgroundPacer.Task task = pacer.begin(Priority.NORMAL);
         KeyRange rest = from;
-        for (int batch = 0; rest != null && batch < BATCHES_PER_SWEEP_MAX; batch++) {
+        for (int batch = 0;
+                rest != null && batch < BATCHES_PER_SWEEP_MAX && task.pause();
+                batch++) {
             List<Bytes> seen = new ArrayList<>();
             List<Bytes> obsolete = new ArrayList<>();
             leader.store()

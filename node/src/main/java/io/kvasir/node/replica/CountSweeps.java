@@ -6,6 +6,8 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.pacing.BackgroundPacer;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.count.Counts;
 import io.kvasir.node.partition.count.Counts.Recount;
@@ -27,12 +29,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// A sweeper that enables item counting on leaders and corrects uncertain counts by scanning
-/// tables. It uses at most a fifth of one thread, and a fiftieth per table. Blocks on disk I/O;
-/// single-threaded.
+/// tables. Scans are paced, and one table's take at most a fiftieth of the time. Blocks on disk
+/// I/O; single-threaded.
 final class CountSweeps {
     private static final long PAUSE_MIN_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int PAUSE_OF_TABLE = 50;
-    private static final int PAUSE_OF_ALL = 4;
 
     /// The attempts to start a scan between two log entries.
     private static final int BEGINNINGS_MAX = 100;
@@ -41,16 +42,16 @@ final class CountSweeps {
     private final LongSupplier nanos;
     private final Map<Table, Long> due = new HashMap<>();
     private final Map<PartitionId, Epoch> searched = new HashMap<>();
-    private long idleUntilNanos;
+    private final BackgroundPacer pacer;
 
     private record Table(PartitionId partition, KeyspaceId keyspace) {}
 
     /// @param mayCount whether every server in the cluster supports counts
     /// @param nanos the monotonic clock
-    CountSweeps(BooleanSupplier mayCount, LongSupplier nanos) {
+    CountSweeps(BooleanSupplier mayCount, LongSupplier nanos, BackgroundPacer pacer) {
         this.mayCount = mayCount;
         this.nanos = nanos;
-        idleUntilNanos = nanos.getAsLong();
+        this.pacer = pacer;
     }
 
     /// Does the work that is due in a partition that this node leads.
@@ -69,10 +70,11 @@ final class CountSweeps {
         if (!state.epoch().equals(searched.get(state.partition())) && areKnown(replica, state)) {
             searched.put(state.partition(), state.epoch());
         }
+        BackgroundPacer.Task task = pacer.begin(Priority.LOW);
         replica.counts()
                 .forEach((keyspace, count) -> {
                     if (count.unsure() > 0) {
-                        recount(replica, new KeyspaceId(keyspace));
+                        recount(replica, new KeyspaceId(keyspace), task);
                     }
                 });
     }
@@ -122,17 +124,15 @@ final class CountSweeps {
                 .map(end -> owned.intersection(new KeyRange(end, null)));
     }
 
-    private void recount(Replica replica, KeyspaceId keyspace) {
+    private void recount(Replica replica, KeyspaceId keyspace, BackgroundPacer.Task task) {
         Table table = new Table(replica.partition(), keyspace);
         long begunNanos = nanos.getAsLong();
-        if (begunNanos - idleUntilNanos < 0
-                || begunNanos - due.getOrDefault(table, begunNanos) < 0) {
+        if (begunNanos - due.getOrDefault(table, begunNanos) < 0) {
             return;
         }
-        Optional<Recount> found = look(replica, keyspace);
+        Optional<Recount> found = look(replica, keyspace, task::pause);
         long endedNanos = nanos.getAsLong();
         long tookNanos = endedNanos - begunNanos;
-        idleUntilNanos = endedNanos + PAUSE_OF_ALL * tookNanos;
         due.put(table, endedNanos + Math.max(PAUSE_MIN_NANOS, PAUSE_OF_TABLE * tookNanos));
         if (found.isPresent()) {
             Recount seen = found.get();
@@ -144,7 +144,9 @@ final class CountSweeps {
 
     /// Scans a table's items as of a point between two entries; empty if the partition holds none
     /// of its range or was too busy.
-    static Optional<Recount> look(Replica replica, KeyspaceId keyspace) {
+    ///
+    /// @param pause is called after each item, and returns false to give up
+    static Optional<Recount> look(Replica replica, KeyspaceId keyspace, BooleanSupplier pause) {
         for (int attempt = 0; attempt < BEGINNINGS_MAX; attempt++) {
             PartitionState state = replica.state();
             KeyRange owned = state.range().intersection(GlobalKey.keyspaceRange(keyspace));
@@ -152,9 +154,12 @@ final class CountSweeps {
                 return Optional.empty();
             }
             SequencedMap<Bytes, Bytes> records = records(replica.store(), owned);
-            SnapshotScan look = new SnapshotScan(replica, state);
+            SnapshotScan look = new SnapshotScan(replica, state, pause);
             replica.store()
                     .scan(Space.ITEM.range(owned), Direction.FORWARD, Tier.BULK, look::visit);
+            if (look.abandoned) {
+                break;
+            }
             if (look.isOfOneMoment()) {
                 return Optional.of(
                         new Recount(
@@ -174,13 +179,16 @@ final class CountSweeps {
     private static final class SnapshotScan {
         private final Replica replica;
         private final PartitionState state;
+        private final BooleanSupplier pause;
+        private boolean abandoned;
         private boolean begun;
         private boolean late;
         private long items;
         private long bytes;
         private LocalIndexSizes indexes = LocalIndexSizes.NONE;
 
-        SnapshotScan(Replica replica, PartitionState state) {
+        SnapshotScan(Replica replica, PartitionState state, BooleanSupplier pause) {
+            this.pause = pause;
             this.replica = replica;
             this.state = state;
         }
@@ -192,7 +200,9 @@ final class CountSweeps {
             items++;
             bytes += StoredItem.sizeBytes(value);
             indexes = indexes.plus(LocalIndexSizes.of(state.tables(), key, value));
-            return !late;
+            // A scan keeps the files of a removed replica on the disk.
+            abandoned = !replica.leadership().ready() || !pause.getAsBoolean();
+            return !late && !abandoned;
         }
 
         private void begin() {

@@ -6,6 +6,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.proposer.ItemSizeCache;
@@ -60,6 +61,7 @@ public final class Replicas {
     private final Executor proposers;
     private final Executor diskReads;
     private final ProposerClock clock;
+    private final BackgroundPacer pacer;
     private final ProposerMetrics metrics;
     private final ItemSizeCache sizes = ItemSizeCache.forHeap();
     private final Supplier<Level> level;
@@ -68,11 +70,11 @@ public final class Replicas {
     private final ConcurrentSkipListMap<PartitionId, Replica> running =
             new ConcurrentSkipListMap<>();
     private final Set<PartitionId> stopped = new ConcurrentSkipListSet<>();
-    private final TokenSweeps tokenSweeps = new TokenSweeps();
+    private final TokenSweeps tokenSweeps;
     private final TtlSweeps ttlSweeps;
     private final ChangeSweeps changeSweeps = new ChangeSweeps();
     private final StreamTrims streamTrims = new StreamTrims();
-    private final BulkSweeps bulkSweeps = new BulkSweeps();
+    private final BulkSweeps bulkSweeps;
     private final CountSweeps countSweeps;
     private final ConditionWaiters childAwaited = new ConditionWaiters();
     private volatile Consumer<Replica> indexChangeListener = _ -> {};
@@ -112,9 +114,12 @@ public final class Replicas {
         this.metrics = metrics;
         this.level = level;
         this.splits = splits;
-        this.ttlSweeps = new TtlSweeps(expiry);
+        this.pacer = new BackgroundPacer(clock.nanos(), clock.timers());
+        this.tokenSweeps = new TokenSweeps(pacer);
+        this.bulkSweeps = new BulkSweeps(pacer);
+        this.ttlSweeps = new TtlSweeps(expiry, pacer);
         this.countSweeps =
-                new CountSweeps(() -> level.get().has(Level.TABLE_COUNTS), clock.nanos());
+                new CountSweeps(() -> level.get().has(Level.TABLE_COUNTS), clock.nanos(), pacer);
         this.splitWork =
                 new SplitWork(self, stores, server, this.snapshots, faults, splitSteps, this::run);
     }
@@ -177,6 +182,11 @@ public final class Replicas {
     /// The cluster feature version, which limits the formats stored.
     public Level level() {
         return level.get();
+    }
+
+    /// The pacer of all background work on this node.
+    public BackgroundPacer pacer() {
+        return pacer;
     }
 
     /// The number of additional replicas that fit in this node's memory.
@@ -440,7 +450,7 @@ public final class Replicas {
 
     /// Deletes split leftovers and fully consumed change records. Blocks on disk I/O.
     public void sweepStrays() {
-        sweep(replica -> true, StraySweeps::sweep);
+        sweep(replica -> true, replica -> StraySweeps.sweep(replica, pacer));
         // Use the conservative TTL clock: changes trimmed by a fast clock cannot be restored.
         long nowMs = TimeUnit.SECONDS.toMillis(clock.ttlSeconds().getAsLong());
         sweep(

@@ -2,6 +2,8 @@ package io.kvasir.node.replica;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.node.pacing.BackgroundPacer;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.maintenance.StrayEntries;
 import io.kvasir.node.store.Mutation;
@@ -20,7 +22,7 @@ final class StraySweeps {
 
     private StraySweeps() {}
 
-    static void sweep(Replica replica) {
+    static void sweep(Replica replica, BackgroundPacer pacer) {
         PartitionState state = replica.state();
         boolean due =
                 !state.tables().rules().isEmpty()
@@ -32,20 +34,21 @@ final class StraySweeps {
         }
         boolean isClean = true;
         for (KeyRange place : StrayEntries.places(state.range())) {
-            isClean = isClean && clean(replica, state, place);
+            isClean = isClean && clean(replica, state, place, pacer.begin(Priority.NORMAL));
         }
         if (isClean) {
             var _ = replica.removeStrays(List.of(StrayEntries.MARK), state.epoch());
         }
     }
 
-    /// @return false if the partition has changed meanwhile
-    private static boolean clean(Replica replica, PartitionState state, KeyRange all) {
+    /// @return false if the partition has changed meanwhile, or the node is stopping
+    private static boolean clean(
+            Replica replica, PartitionState state, KeyRange all, BackgroundPacer.Task task) {
         KeyRange place = all;
         List<Bytes> strays;
         do {
             strays = found(replica.store(), place, key -> !StrayEntries.isOf(state.range(), key));
-            if (!replica.removeStrays(strays, state.epoch())) {
+            if (!replica.removeStrays(strays, state.epoch()) || !task.pause()) {
                 return false;
             }
             if (!strays.isEmpty()) {

@@ -3,9 +3,12 @@ package io.kvasir.node.replica;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.pacing.BackgroundPacer;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.proposer.LeaderClock;
+import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
 import java.util.ArrayList;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A sweeper of idempotency token records. In bounded batches, it deletes expired records and
@@ -25,6 +29,12 @@ final class TokenSweeps {
     private static final int PIECES_PER_SWEEP_MAX = 32;
     private static final long DELETION_SECONDS_MAX = 5;
     static final int DELETIONS_PER_ENTRY_MAX = 1000;
+
+    /// Client writes wait for each entry, so a batch is spread over many small ones.
+    private static final int DELETIONS_PER_ENTRY_MIN = 100;
+
+    private static final int ENTRIES_PER_BATCH = KEYS_PER_SWEEP_MAX / DELETIONS_PER_ENTRY_MAX;
+
     static final int ENTRY_BYTES_MAX = 256 << 10;
     static final int UNFINISHED_MAX = 1000;
     private static final int DELETION_OVERHEAD_BYTES = 32;
@@ -34,6 +44,12 @@ final class TokenSweeps {
 
     private final Map<PartitionId, Bytes> cursors = new ConcurrentHashMap<>();
     private final Map<PartitionId, List<TransactionId>> unfinished = new ConcurrentHashMap<>();
+
+    private final BackgroundPacer pacer;
+
+    TokenSweeps(BackgroundPacer pacer) {
+        this.pacer = pacer;
+    }
 
     /// The unfinished transactions found by the last sweep.
     List<TransactionId> unfinished(PartitionId partition) {
@@ -50,15 +66,17 @@ final class TokenSweeps {
     void sweep(Replica replica) {
         List<TransactionId> left = new ArrayList<>();
         int pieces = 1;
-        while (sweepPiece(replica, left) && pieces < PIECES_PER_SWEEP_MAX) {
+        while (sweepPiece(replica, left, pieces == 1) && pieces < PIECES_PER_SWEEP_MAX) {
             pieces++;
         }
         unfinished.put(replica.partition(), List.copyOf(left));
     }
 
     /// @param left collects the abandoned transactions
+    /// @param isPaced false for a sweep that is behind, or tokens could fill the disk
     /// @return whether the sweep is behind and this batch's deletions have succeeded
-    private boolean sweepPiece(Replica replica, List<TransactionId> left) {
+    private boolean sweepPiece(Replica replica, List<TransactionId> left, boolean isPaced) {
+        BooleanSupplier pause = isPaced ? pacer.begin(Priority.NORMAL)::pause : () -> true;
         KeyRange tokens = Maintenance.tokens();
         Bytes from = cursors.getOrDefault(replica.partition(), tokens.start());
         LeaderClock clock = replica.proposer().clock();
@@ -66,23 +84,24 @@ final class TokenSweeps {
         boolean mayForget = clock.ownForMs() >= Maintenance.REMEMBERED_MS;
         Piece piece = new Piece(clock.nowMs(), mayForget, left);
         replica.store()
-                .scan(new KeyRange(from, tokens.end()), Direction.FORWARD, Tier.DISK, piece::visit);
+                .scan(
+                        new KeyRange(from, tokens.end()),
+                        Direction.FORWARD,
+                        Tier.DISK,
+                        (key, value) -> piece.visit(key, value) && pause.getAsBoolean());
         Bytes last = piece.last;
         boolean stopped = piece.seen >= KEYS_PER_SWEEP_MAX && last != null;
         cursors.put(
                 replica.partition(), stopped && last != null ? last.successor() : tokens.start());
-        CompletableFuture<Boolean> deleted = CompletableFuture.completedFuture(true);
-        for (List<Bytes> keys : entries(piece.expired)) {
+        int each = Math.max(DELETIONS_PER_ENTRY_MIN, piece.expired.size() / ENTRIES_PER_BATCH);
+        for (List<Bytes> keys : entries(piece.expired, each)) {
             // Sequential, so that client writes can interleave.
-            if (!isDone(deleted)) {
+            SystemCommand deletion = (_, now, view) -> Maintenance.expireTokens(keys, now, view);
+            if (!pause.getAsBoolean() || !isDone(replica.proposer().submit(deletion))) {
                 return false;
             }
-            deleted =
-                    replica.proposer()
-                            .submit((state, now, view) ->
-                                    Maintenance.expireTokens(keys, now, view));
         }
-        return stopped && piece.expired.size() > KEYS_PER_SWEEP_MAX / 2 && isDone(deleted);
+        return stopped && piece.expired.size() > KEYS_PER_SWEEP_MAX / 2;
     }
 
     static boolean isDone(CompletableFuture<Boolean> deleted) {
@@ -91,12 +110,16 @@ final class TokenSweeps {
 
     /// Groups keys into batches whose deletions fit in one log entry.
     static List<List<Bytes>> entries(List<Bytes> keys) {
+        return entries(keys, DELETIONS_PER_ENTRY_MAX);
+    }
+
+    private static List<List<Bytes>> entries(List<Bytes> keys, int deletionsMax) {
         List<List<Bytes>> entries = new ArrayList<>();
         int begin = 0;
         int bytes = 0;
         for (int i = 0; i < keys.size(); i++) {
             int more = keys.get(i).length() + DELETION_OVERHEAD_BYTES;
-            if (i - begin == DELETIONS_PER_ENTRY_MAX || bytes + more > ENTRY_BYTES_MAX) {
+            if (i - begin == deletionsMax || bytes + more > ENTRY_BYTES_MAX) {
                 entries.add(List.copyOf(keys.subList(begin, i)));
                 begin = i;
                 bytes = 0;

@@ -5,6 +5,8 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.pacing.BackgroundPacer;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.TtlSweep;
@@ -49,13 +51,15 @@ final class TtlSweeps {
     private static final int NOTE_OVERHEAD_BYTES = 64;
 
     private final Executor threads;
+    private final BackgroundPacer pacer;
     private final Set<PartitionId> deleting = ConcurrentHashMap.newKeySet();
     private final Set<PartitionId> walking = ConcurrentHashMap.newKeySet();
     private final Set<PartitionId> revisited = ConcurrentHashMap.newKeySet();
     private final LongAdder deleted = new LongAdder();
 
     /// @param threads runs store reads
-    TtlSweeps(Executor threads) {
+    TtlSweeps(Executor threads, BackgroundPacer pacer) {
+        this.pacer = pacer;
         this.threads = threads;
     }
 
@@ -149,6 +153,7 @@ final class TtlSweeps {
         if (!sweep.isInProgress()) {
             return CompletableFuture.completedFuture(true);
         }
+        BackgroundPacer.Task step = pacer.begin(Priority.NORMAL);
         List<Bytes> found = notes(replica, sweep, from, NOTES_READ_MAX);
         if (found.isEmpty()) {
             return replica.proposer()
@@ -167,7 +172,7 @@ final class TtlSweeps {
                                     return mutations;
                                 }));
         return then(
-                done,
+                done.thenCompose(step::end),
                 () -> {
                     deleted.add(items.get());
                     return delete(replica, sweep, nowSeconds, notes.getLast().successor());
@@ -237,8 +242,10 @@ final class TtlSweeps {
             KeyspaceId keyspace = new KeyspaceId(each);
             Optional<TtlRule> rule = replica.state().tables().ttlRule(keyspace);
             if (rule.isPresent() && rule.get().walk().isPresent()) {
+                BackgroundPacer.Task step = pacer.begin(Priority.NORMAL);
                 return then(
-                        walk(replica, keyspace, rule.get(), rule.get().walk().get(), nowSeconds),
+                        walk(replica, keyspace, rule.get(), rule.get().walk().get(), nowSeconds)
+                                .thenCompose(step::end),
                         () -> walk(replica, nowSeconds));
             }
         }

@@ -7,6 +7,8 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.pacing.BackgroundPacer;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.bulk.Cuts;
 import io.kvasir.node.partition.bulk.LogPages;
@@ -47,8 +49,10 @@ final class BulkRequests {
 
     private final Access access;
     private final DiskReads reads;
+    private final BackgroundPacer pacer;
 
-    BulkRequests(Access access, DiskReads reads) {
+    BulkRequests(Access access, DiskReads reads, BackgroundPacer pacer) {
+        this.pacer = pacer;
         this.access = access;
         this.reads = reads;
     }
@@ -84,18 +88,19 @@ final class BulkRequests {
         return state;
     }
 
-    /// Reads the store on the disk pool. The store changes before the state does, so the state must
-    /// catch up before it can show that the read saw no dropped table.
-    private <T> CompletableFuture<T> read(Target target, Caller caller, Supplier<T> read) {
+    /// Reads the store on the disk pool, and pauses. The store changes before the state does, so
+    /// the state must catch up before it can show that the read saw no dropped table.
+    private <T> CompletableFuture<T> read(
+            Target target, Priority priority, Caller caller, Supplier<T> read) {
         Replica replica = target.replica;
-        return reads.<T>run(
+        Supplier<CompletableFuture<T>> paced =
+                () -> pacer.begin(priority).end(DiskReads.of(replica, read));
+        return reads.<CompletableFuture<T>>run(
                         target.table().value(),
                         DiskReads.PAGE,
                         caller,
-                        tier ->
-                                tier == Tier.CACHE
-                                        ? Optional.empty()
-                                        : Optional.of(DiskReads.of(replica, read)))
+                        tier -> tier == Tier.CACHE ? Optional.empty() : Optional.of(paced.get()))
+                .thenCompose(paused -> paused)
                 .thenCompose(result ->
                         replica.applies(replica.visibleIndex(), caller.timeLeftNanos())
                                 .thenApplyAsync(
@@ -195,6 +200,7 @@ final class BulkRequests {
             ReadLogRequest request, Target target, long after, long untilNanos, Caller caller) {
         return read(
                         target,
+                        Priority.HIGH,
                         caller,
                         () ->
                                 LogPages.read(
@@ -236,6 +242,7 @@ final class BulkRequests {
                 .thenCompose(target ->
                         read(
                                 target,
+                                Priority.NORMAL,
                                 caller,
                                 () ->
                                         target.replica

@@ -67,10 +67,15 @@ final class Pipelines {
         private final Call call;
         private final PipelineResponse.Builder response;
         private int reservedBytes;
+        private Runnable onSend = () -> {};
 
         private Reply(Call call, long id) {
             this.call = call;
             this.response = PipelineResponse.newBuilder().setId(id);
+        }
+
+        void onSend(Runnable listener) {
+            onSend = listener;
         }
 
         /// Charges a large response to the memory budget until it is sent.
@@ -110,6 +115,7 @@ final class Pipelines {
         }
 
         private void send() {
+            onSend.run();
             call.here.execute(() -> call.enqueue(this));
         }
     }

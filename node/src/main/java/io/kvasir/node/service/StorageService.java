@@ -6,6 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexBarriers;
+import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.proto.internal.v1.BulkScanRequest;
 import io.kvasir.proto.internal.v1.BulkScanResponse;
@@ -81,6 +82,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final ChangedKeys changedKeys;
     private final Responder responder;
     private final Pipelines pipelines;
+    private final BackgroundPacer pacer;
     private final LongSupplier nanos;
     private final Supplier<Executor> here;
     private final Supplier<Executor> later;
@@ -110,6 +112,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         CommandDecoder commands = new CommandDecoder(expressions);
         Access access = new Access(replicas, cluster, stalenessMax, readyTimeout, nanos);
         CapacityGate capacity = new CapacityGate(meters);
+        this.pacer = replicas.pacer();
         this.reads = new Reads(replicas, access, new Reader(expressions), capacity, disk);
         this.writes = new Writes(access, commands, capacity);
         this.transactions =
@@ -118,7 +121,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.feeds = new FeedRequests(access, capacity);
         this.feedBarrier = new FeedBarrier(replicas, access, disk, indexes);
         this.streams = new StreamReads(access, disk);
-        this.bulk = new BulkRequests(access, disk);
+        this.bulk = new BulkRequests(access, disk, pacer);
         this.changedKeys = new ChangedKeys(access, nanos);
         ResponseMemory unsent = new ResponseMemory(responseMemory);
         this.responder = new Responder(metrics, unsent, nanos, here);
@@ -189,6 +192,8 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private void serve(PipelineRequest request, Executor thread, Pipelines.Reply reply) {
         Deadline deadline = Deadline.after(request.getTimeoutMicros(), TimeUnit.MICROSECONDS);
         Caller caller = new Caller(deadline, thread, nanos);
+        long begunNanos = nanos.getAsLong();
+        reply.onSend(() -> pacer.observe(nanos.getAsLong() - begunNanos));
         switch (request.getRequestCase()) {
             case READ ->
                     read(

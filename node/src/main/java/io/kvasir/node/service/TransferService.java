@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.replica.MergeSteps;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.ReplicaExport;
@@ -211,7 +212,8 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                             replica.store(),
                             request.getAppliedIndexMin(),
                             chunk -> {
-                                throttle.pass(chunk.getSerializedSize());
+                                double share = replicas.pacer().share(Priority.HIGH);
+                                throttle.pass((long) (chunk.getSerializedSize() / share));
                                 return snapshot.send(chunk);
                             });
             ServerCallStreamObserver<ReplicaChunk> receiver = snapshot.end();

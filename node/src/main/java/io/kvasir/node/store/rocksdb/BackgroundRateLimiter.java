@@ -32,8 +32,10 @@ final class BackgroundRateLimiter implements AutoCloseable {
     /// @param compactionBytes the compaction backlog
     /// @param flushBytes the size of the full write buffers, which may stall writes until they are
     ///   flushed
-    static long bytesPerSecond(long compactionBytes, long flushBytes) {
-        return BYTES_PER_SECOND_MIN + compactionBytes / COMPACTION_SECONDS + flushBytes;
+    /// @param share the share of their full speed at which compactions may run
+    static long bytesPerSecond(long compactionBytes, long flushBytes, double share) {
+        long compaction = BYTES_PER_SECOND_MIN + compactionBytes / COMPACTION_SECONDS;
+        return (long) (compaction * share) + flushBytes;
     }
 
     /// Effectively removes the limit, until the first `adapt` after `restoreLimit`.
@@ -46,8 +48,8 @@ final class BackgroundRateLimiter implements AutoCloseable {
         lifted = false;
     }
 
-    synchronized void adapt(long compactionBytes, long flushBytes) {
-        long wanted = bytesPerSecond(compactionBytes, flushBytes);
+    synchronized void adapt(long compactionBytes, long flushBytes, double share) {
+        long wanted = bytesPerSecond(compactionBytes, flushBytes, share);
         if (!lifted && wanted != limiter.getBytesPerSecond()) {
             limiter.setBytesPerSecond(wanted);
         }

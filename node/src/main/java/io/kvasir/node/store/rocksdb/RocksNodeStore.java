@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class RocksNodeStore implements NodeStore {
     private final RocksOptions options;
     private final AccessOptions access;
     private final CorruptSstLog corruptSsts;
+    private volatile DoubleSupplier compactionShare = () -> 1;
     private final RocksDB database;
     private final ColumnFamilyHandle defaultFamily;
     private final ConcurrentSkipListMap<PartitionId, RocksPartitionStore> stores =
@@ -107,12 +109,18 @@ public final class RocksNodeStore implements NodeStore {
                         TimeUnit.SECONDS);
     }
 
+    /// @param share supplies the share of their full speed at which compactions may run
+    public void paceCompactions(DoubleSupplier share) {
+        compactionShare = share;
+    }
+
     private void updateRateLimit() {
         try {
             options.rateLimiter.adapt(
                     database.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"),
                     database.getAggregatedLongProperty("rocksdb.num-immutable-mem-table")
-                            * options.columnFamily.writeBufferSize());
+                            * options.columnFamily.writeBufferSize(),
+                    compactionShare.getAsDouble());
         } catch (RocksDBException e) {
             // Keep the current rate limit.
             LOG.warn("cannot read the flush and compaction backlog", e);

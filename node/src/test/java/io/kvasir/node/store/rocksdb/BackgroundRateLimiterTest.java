@@ -9,12 +9,12 @@ class BackgroundRateLimiterTest {
 
     @Test
     void rateGrowsWithBacklog() {
-        long atRest = BackgroundRateLimiter.bytesPerSecond(0, 0);
+        long atRest = BackgroundRateLimiter.bytesPerSecond(0, 0, 1);
 
         assertThat(atRest).isEqualTo(BackgroundRateLimiter.BYTES_PER_SECOND_MIN);
-        assertThat(BackgroundRateLimiter.bytesPerSecond(10 * GIGABYTE, 0))
+        assertThat(BackgroundRateLimiter.bytesPerSecond(10 * GIGABYTE, 0, 1))
                 .isEqualTo(atRest + GIGABYTE);
-        assertThat(BackgroundRateLimiter.bytesPerSecond(0, 64 << 20))
+        assertThat(BackgroundRateLimiter.bytesPerSecond(0, 64 << 20, 1))
                 .isEqualTo(atRest + (64 << 20));
     }
 
@@ -22,7 +22,7 @@ class BackgroundRateLimiterTest {
     void appliesRateToRocksDbLimiter() {
         NativeLibrary.load();
         try (BackgroundRateLimiter rateLimiter = new BackgroundRateLimiter()) {
-            rateLimiter.adapt(10 * GIGABYTE, 0);
+            rateLimiter.adapt(10 * GIGABYTE, 0, 1);
 
             assertThat(rateLimiter.limiter().getBytesPerSecond())
                     .isEqualTo(BackgroundRateLimiter.BYTES_PER_SECOND_MIN + GIGABYTE);
@@ -34,11 +34,11 @@ class BackgroundRateLimiterTest {
         NativeLibrary.load();
         try (BackgroundRateLimiter rateLimiter = new BackgroundRateLimiter()) {
             rateLimiter.liftLimit();
-            rateLimiter.adapt(0, 0);
+            rateLimiter.adapt(0, 0, 1);
             assertThat(rateLimiter.limiter().getBytesPerSecond()).isGreaterThan(GIGABYTE);
 
             rateLimiter.restoreLimit();
-            rateLimiter.adapt(0, 0);
+            rateLimiter.adapt(0, 0, 1);
             assertThat(rateLimiter.limiter().getBytesPerSecond())
                     .isEqualTo(BackgroundRateLimiter.BYTES_PER_SECOND_MIN);
         }

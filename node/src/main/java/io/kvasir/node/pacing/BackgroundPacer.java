@@ -1,0 +1,130 @@
+package io.kvasir.node.pacing;
+
+import io.kvasir.node.proposer.Timers;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+
+/// The share of its full speed at which a node's background work may run. The share halves while
+/// client requests are slow, and recovers while they are fast. Each kind of work has a minimum, so
+/// none starves. Thread-safe.
+public final class BackgroundPacer implements AutoCloseable {
+    static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /// Clients are slowed down if more than one in this many requests is slow.
+    private static final int SLOW_ONE_IN = 50;
+
+    private static final double RECOVERY = 1.25;
+
+    /// A step may have waited for an election, which is no reason for a long pause.
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// The longest that a scan keeps a processor between two pauses.
+    static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /// The range of the share for a kind of work.
+    public enum Priority {
+        /// Durability or disk space depends on it: compactions, snapshots and change logs.
+        HIGH(1 / 2.0, 1),
+        /// Someone waits for it: expiry, backfills and backups.
+        NORMAL(1 / 4.0, 1),
+        /// It only improves statistics.
+        LOW(1 / 16.0, 1 / 4.0);
+
+        private final double min;
+        private final double max;
+
+        Priority(double min, double max) {
+            this.min = min;
+            this.max = max;
+        }
+    }
+
+    private final LongSupplier nanos;
+    private final Timers timers;
+    private final LongAdder requests = new LongAdder();
+    private final LongAdder slow = new LongAdder();
+    private long updatedNanos;
+    private double share = 1;
+    private volatile boolean closed;
+
+    /// @param nanos the monotonic clock
+    public BackgroundPacer(LongSupplier nanos, Timers timers) {
+        this.nanos = nanos;
+        this.timers = timers;
+        this.updatedNanos = nanos.getAsLong();
+    }
+
+    /// Records the latency of a client's request for single items.
+    public void observe(long latencyNanos) {
+        requests.increment();
+        if (latencyNanos > SLOW_NANOS) {
+            slow.increment();
+        }
+    }
+
+    public synchronized double share(Priority priority) {
+        long now = nanos.getAsLong();
+        if (now - updatedNanos >= INTERVAL_NANOS) {
+            updatedNanos = now;
+            long all = requests.sumThenReset();
+            double factor = slow.sumThenReset() * SLOW_ONE_IN > all ? 0.5 : RECOVERY;
+            share = all == 0 ? 1 : Math.clamp(share * factor, Priority.LOW.min, 1);
+        }
+        return Math.clamp(share, priority.min, priority.max);
+    }
+
+    /// The pause that must follow a step of work.
+    public long pauseNanos(Priority priority, long workNanos) {
+        return Math.min(PAUSE_NANOS_MAX, (long) (workNanos * (1 / share(priority) - 1)));
+    }
+
+    /// Starts to time the steps of a task.
+    public Task begin(Priority priority) {
+        return new Task(priority);
+    }
+
+    /// The pauses of one task. Used by one thread at a time.
+    public final class Task {
+        private final Priority priority;
+        private long resumedNanos = nanos.getAsLong();
+
+        private Task(Priority priority) {
+            this.priority = priority;
+        }
+
+        /// Blocks for a pause if the task has worked for a slice since the last one.
+        ///
+        /// @return false if the node is stopping, and the task should end
+        public boolean pause() {
+            long worked = nanos.getAsLong() - resumedNanos;
+            if (worked >= SLICE_NANOS && !closed) {
+                LockSupport.parkNanos(pauseNanos(priority, worked));
+                resumedNanos = nanos.getAsLong();
+            }
+            return !closed;
+        }
+
+        /// Ends a task of one step without blocking.
+        ///
+        /// @return completes with `result` after the pause, on a thread that must not block
+        public <T> CompletableFuture<T> end(T result) {
+            long pause = pauseNanos(priority, nanos.getAsLong() - resumedNanos);
+            if (pause == 0) {
+                return CompletableFuture.completedFuture(result);
+            }
+            CompletableFuture<T> paused = new CompletableFuture<>();
+            timers.schedule(Duration.ofNanos(pause), () -> paused.complete(result));
+            return paused;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}
