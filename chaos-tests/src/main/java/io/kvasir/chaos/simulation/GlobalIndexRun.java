@@ -278,6 +278,7 @@ final class GlobalIndexRun extends ClusterScenario {
         }
         known.feeder.sweep();
         replica.sweepStrays();
+        replica.sweepChanges();
     }
 
     /// The indexes that the control plane allows reads from: those backfilled from all table

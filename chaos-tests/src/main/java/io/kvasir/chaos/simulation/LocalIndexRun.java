@@ -163,6 +163,7 @@ final class LocalIndexRun extends ClusterScenario {
             return;
         }
         nodes.onEachNode(Replicas::sweepStrays);
+        nodes.onEachNode(Replicas::sweepChanges);
     }
 
     private static Bytes key(int number) {

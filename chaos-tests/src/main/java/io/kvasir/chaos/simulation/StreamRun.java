@@ -200,6 +200,7 @@ final class StreamRun extends ClusterScenario {
     private void sweep() {
         controlPlane.abortMerges();
         nodes.onEachNode(Replicas::sweepStrays);
+        nodes.onEachNode(Replicas::sweepChanges);
     }
 
     private static Bytes key(int number) {

@@ -168,6 +168,7 @@ final class ElasticCluster implements AutoCloseable {
                                     NodeConfig.Timing.DEFAULT.electionMin(),
                                     NodeConfig.Timing.DEFAULT.electionMax()),
                             64 << 20,
+                            0,
                             TlsConfig.OFF,
                             TracingConfig.OFF));
         }

@@ -23,6 +23,7 @@ import java.util.List;
 /// @param memory the store's cache and buffer sizes
 /// @param timing heartbeat, read and election timing
 /// @param copyBytesPerSecond the bandwidth limit for outgoing snapshots
+/// @param changeLogBytesMax the disk space for retained changes; 0 derives it from the free space
 public record NodeConfig(
         NodeId id,
         String host,
@@ -36,6 +37,7 @@ public record NodeConfig(
         Memory memory,
         Timing timing,
         long copyBytesPerSecond,
+        long changeLogBytesMax,
         TlsConfig tls,
         TracingConfig tracing) {
     private static final int CONTROL_PLANES_MAX = 16;
@@ -117,6 +119,7 @@ public record NodeConfig(
                         settings.duration("election-timeout-min", Timing.DEFAULT.electionMin()),
                         settings.duration("election-timeout-max", Timing.DEFAULT.electionMax())),
                 settings.bytes("copy-rate", COPY_BYTES_PER_SECOND_DEFAULT),
+                settings.bytes("change-logs-max", 0),
                 TlsConfig.forMember(settings),
                 TracingConfig.forNode(settings));
     }

@@ -2,6 +2,7 @@ package io.kvasir.node.app;
 
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
+import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.cache.ItemCache;
@@ -19,6 +20,15 @@ final class NodeMetrics {
 
     private NodeMetrics(Replicas replicas) {
         this.replicas = replicas;
+    }
+
+    static void bind(MeterRegistry registry, ChangeLogQuota quota) {
+        Gauge.builder("kvasir.node.changes.bytes", quota::bytes)
+                .description("Disk space of the changes that streams and change logs retain")
+                .register(registry);
+        FunctionCounter.builder("kvasir.node.changes.trims", quota, ChangeLogQuota::trims)
+                .description("Requests to discard changes early, because of their size")
+                .register(registry);
     }
 
     static void bind(MeterRegistry registry, Replicas replicas) {

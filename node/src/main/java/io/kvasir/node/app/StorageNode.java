@@ -11,6 +11,7 @@ import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.proposer.ClusterClock;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.ProposerMetrics;
+import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.FaultHandler;
 import io.kvasir.node.replica.MergeSteps;
 import io.kvasir.node.replica.MergeWork;
@@ -82,6 +83,7 @@ public final class StorageNode implements AutoCloseable {
 
     private static final Duration TOKEN_SWEEPS = Duration.ofSeconds(10);
     private static final Duration TTL_SWEEPS = Duration.ofSeconds(1);
+    private static final Duration CHANGE_SWEEPS = Duration.ofSeconds(10);
     private static final Duration COUNT_SWEEPS = Duration.ofSeconds(1);
     private static final Duration INDEX_SWEEPS = Duration.ofMillis(100);
     private static final int FEED_THREADS = 2;
@@ -103,6 +105,7 @@ public final class StorageNode implements AutoCloseable {
     private final ReplicaId self;
     private final DiskSpace disk;
     private final Replicas replicas;
+    private final GrpcLeaderReadIndex leaders;
     private final IndexFeeder indexes;
     private final OnDemandLoop indexSweeps;
     private final Assignments assignments;
@@ -227,6 +230,10 @@ public final class StorageNode implements AutoCloseable {
             raftPort = raft.port();
             directory.remember(DataDirectory.RAFT_PORT, raftPort);
             Executor lookups = threads.elastic("store-lookup-", LOOKUP_THREADS);
+            leaders =
+                    parts.add(
+                            new GrpcLeaderReadIndex(
+                                    this::addressOf, membership.cluster(), tls.credentials()));
             replicas = replicas(cached(rocks), raft, proposers, lookups, hooks);
             rocks.paceCompactions(() -> replicas.pacer().share(Priority.HIGH));
             NodeMetrics.bind(registry, replicas);
@@ -371,9 +378,7 @@ public final class StorageNode implements AutoCloseable {
                 store,
                 raft,
                 new GrpcSnapshotSource(this::addressOf, membership.cluster(), tls.credentials()),
-                parts.add(
-                        new GrpcLeaderReadIndex(
-                                this::addressOf, membership.cluster(), tls.credentials())),
+                leaders,
                 faults,
                 Burst.passingOn(proposers),
                 lookups,
@@ -475,12 +480,23 @@ public final class StorageNode implements AutoCloseable {
         ScheduledExecutorService sweeps = threads.loop("token-sweep-");
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepTokens);
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepStrays);
+        ChangeLogQuota quota = new ChangeLogQuota(replicas, this::changeLogBytesMax, leaders::trim);
+        NodeMetrics.bind(registry, quota);
+        ScheduledExecutorService changes = threads.loop("change-sweep-");
+        threads.every(changes, CHANGE_SWEEPS, quota::sweep);
+        threads.every(changes, CHANGE_SWEEPS, replicas::sweepChanges);
         ScheduledExecutorService samples = threads.loop("load-");
         threads.every(samples, LOAD_SAMPLES, () -> replicas.sampleLoad(System.nanoTime()));
         threads.every(samples, TTL_SWEEPS, replicas::sweepExpired);
         threads.every(threads.loop("count-"), COUNT_SWEEPS, replicas::sweepCounts);
         // Closed before the loops, which would wait for a slow scan.
         parts.add(replicas.pacer());
+    }
+
+    private long changeLogBytesMax(long changeBytes) {
+        return config.changeLogBytesMax() > 0
+                ? config.changeLogBytesMax()
+                : ChangeLogQuota.defaultLimit(disk.totalBytes(), disk.freeBytes(), changeBytes);
     }
 
     private void loopFailed(Throwable cause) {

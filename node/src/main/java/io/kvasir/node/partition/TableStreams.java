@@ -273,6 +273,11 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
                 : List.of(rules.with(trimmed).mutation(table));
     }
 
+    /// Advances the trim point, but keeps all shards, whose readers must learn what they lost.
+    public TableStreams withoutChangesBelow(long version) {
+        return all.isEmpty() ? this : new TableStreams(all, Math.max(trimmed, version));
+    }
+
     private TableStreams trimmed(long horizon, long bound) {
         return new TableStreams(all, Math.max(trimmed, bound))
                 .map(rule ->

@@ -448,7 +448,8 @@ public final class Replicas {
         sweep(replica -> replica.leadership().ready(), countSweeps::sweep);
     }
 
-    /// Deletes split leftovers and fully consumed change records. Blocks on disk I/O.
+    /// Deletes split leftovers and obsolete tombstones, and ends the retention of changes. Blocks
+    /// on disk I/O.
     public void sweepStrays() {
         sweep(replica -> true, replica -> StraySweeps.sweep(replica, pacer));
         // Use the conservative TTL clock: changes trimmed by a fast clock cannot be restored.
@@ -457,6 +458,10 @@ public final class Replicas {
                 replica -> replica.leadership().ready(),
                 replica -> streamTrims.sweep(replica, nowMs));
         sweep(replica -> replica.leadership().ready(), replica -> bulkSweeps.sweep(replica, nowMs));
+    }
+
+    /// Deletes the change records that nothing retains. Blocks on disk I/O; single-threaded.
+    public void sweepChanges() {
         sweep(replica -> true, changeSweeps::sweep);
     }
 

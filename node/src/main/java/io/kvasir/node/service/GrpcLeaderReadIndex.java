@@ -8,11 +8,14 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.LeaderReadIndex;
 import io.kvasir.proto.internal.v1.PassFenceRequest;
 import io.kvasir.proto.internal.v1.PassFenceResponse;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
+import io.kvasir.proto.internal.v1.TrimChangesRequest;
 import io.kvasir.replication.LogPosition;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -22,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A gRPC client that runs ReadIndex at other nodes, with a cached connection to each.
+/// A gRPC client that calls the leaders on other nodes, with a cached connection to each.
 public final class GrpcLeaderReadIndex implements LeaderReadIndex, AutoCloseable {
     private static final long RESPONSE_MILLIS_MAX = 2_000;
     private static final int CONNECTIONS_MAX = 256;
@@ -82,6 +85,23 @@ public final class GrpcLeaderReadIndex implements LeaderReadIndex, AutoCloseable
                     }
                 },
                 MoreExecutors.directExecutor());
+    }
+
+    /// See [ChangeLogQuota.Leaders].
+    public void trim(NodeId leader, PartitionId partition, KeyspaceId table, long version) {
+        Optional<String> address = addresses.apply(leader);
+        if (address.isPresent()) {
+            var _ =
+                    ReplicaTransferGrpc.newFutureStub(connection(address.get()))
+                            .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                            .trimChanges(
+                                    TrimChangesRequest.newBuilder()
+                                            .setPartition(partition.value())
+                                            .setCluster(cluster.named())
+                                            .setKeyspace(table.value())
+                                            .setVersion(version)
+                                            .build());
+        }
     }
 
     private synchronized ManagedChannel connection(String address) {

@@ -4,8 +4,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
+import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.MergeSteps;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.ReplicaExport;
@@ -16,6 +18,8 @@ import io.kvasir.proto.internal.v1.PullReplicaRequest;
 import io.kvasir.proto.internal.v1.PullSealedRequest;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
+import io.kvasir.proto.internal.v1.TrimChangesRequest;
+import io.kvasir.proto.internal.v1.TrimChangesResponse;
 import io.kvasir.replication.ReadIndexResult;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +96,23 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                                                 notLeading(request.getPartition(), reason));
                             }
                         });
+    }
+
+    @Override
+    public void trimChanges(
+            TrimChangesRequest request, StreamObserver<TrimChangesResponse> observer) {
+        if (rejectIfOtherCluster(request.getCluster(), observer)) {
+            return;
+        }
+        Replica replica = replicas.get(new PartitionId(request.getPartition()));
+        if (replica == null || !replica.leadership().ready()) {
+            observer.onError(notLeading(request.getPartition(), "this node is not the leader"));
+            return;
+        }
+        KeyspaceId table = new KeyspaceId(request.getKeyspace());
+        var _ = ChangeLogQuota.trim(replica, table, request.getVersion());
+        observer.onNext(TrimChangesResponse.getDefaultInstance());
+        observer.onCompleted();
     }
 
     private boolean rejectIfOtherCluster(long named, StreamObserver<?> observer) {

@@ -84,6 +84,7 @@ class FirstReportIT {
                         NodeConfig.Timing.DEFAULT.electionMin(),
                         NodeConfig.Timing.DEFAULT.electionMax()),
                 NodeConfig.COPY_BYTES_PER_SECOND_DEFAULT,
+                0,
                 TlsConfig.OFF,
                 TracingConfig.OFF);
     }

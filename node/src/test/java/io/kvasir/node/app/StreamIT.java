@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +140,39 @@ class StreamIT {
                 .setKeyspace(TABLE.value())
                 .setStream(1)
                 .setShard(shard.getId());
+    }
+
+    @Test
+    void followerWithLittleSpaceMakesTheLeaderDiscardTheOldestChanges() {
+        SplittableRandom random = new SplittableRandom(1);
+        List<Long> versions = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            byte[] value = new byte[40_000];
+            random.nextBytes(value);
+            Item item = item("k" + i, AttributeValue.of(Bytes.ofOwned(value)));
+            versions.add(put("k" + i, item).getVersion());
+        }
+        Shard shard = shard();
+        String follower = nodes.follower(PARTITION);
+        nodes.awaitCaughtUp(PARTITION, follower);
+        nodes.stop(follower);
+        nodes.changeLogLimits.put(follower, 1L << 20);
+        nodes.start(follower);
+        nodes.join(new ClusterId(7), PARTITION, "n1", "n2", "n3");
+
+        ReadChangesResponse page =
+                await().atMost(TestNodes.TIMEOUT)
+                        .until(
+                                () ->
+                                        nodes.stub(nodes.leader(PARTITION))
+                                                .readChanges(read(shard).build()),
+                                response -> response.getTrimmedTo() > 0);
+
+        assertThat(page.getTrimmedTo()).isBetween(versions.get(70), versions.get(85));
+        assertThat(page.getChangesList())
+                .extracting(Change::getVersion)
+                .containsExactlyElementsOf(
+                        versions.stream().filter(each -> each >= page.getTrimmedTo()).toList());
     }
 
     @Test

@@ -43,6 +43,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,6 +78,9 @@ final class TestNodes implements AutoCloseable {
     private final Set<String> crashed = ConcurrentHashMap.newKeySet();
     private final ConcurrentLinkedQueue<String> faults = new ConcurrentLinkedQueue<>();
     private long version;
+
+    /// The setting `change-logs-max` by node, for its next start.
+    final Map<String, Long> changeLogLimits = new HashMap<>();
 
     /// 0 if the cluster has no id.
     private long cluster;
@@ -117,6 +121,7 @@ final class TestNodes implements AutoCloseable {
                                 electionMin,
                                 electionMin.multipliedBy(2)),
                         NodeConfig.COPY_BYTES_PER_SECOND_DEFAULT,
+                        changeLogLimits.getOrDefault(name, 0L),
                         TlsConfig.OFF,
                         TracingConfig.OFF);
         StorageNode node =

@@ -135,6 +135,7 @@ abstract class TransactionScenario extends ClusterScenario {
                     controlPlane.abortMerges();
                     nodes.onEachNode(Replicas::sweepTokens);
                     nodes.onEachNode(Replicas::sweepStrays);
+                    nodes.onEachNode(Replicas::sweepChanges);
                 });
         for (int i = 0; i < ROUTERS; i++) {
             routers.add(new SimulatedRouter(this, nodes));

@@ -12,6 +12,8 @@ import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.internal.v1.LogRule;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /// The retention of change logs. No reader delays it, so a stalled reader fills no disk.
 public final class LogTrims {
@@ -54,6 +56,29 @@ public final class LogTrims {
         }
         TableRules rules = state.tables().rules(table).orElseThrow();
         return List.of(rules.with(rules.bulk().loggedSince(version)).mutation(table));
+    }
+
+    /// Returns the lowest version that a table's streams and log retain; empty if it has neither.
+    public static OptionalLong firstRetained(TableRules rules) {
+        LongStream.Builder firsts = LongStream.builder();
+        rules.streams().kept().ifPresent(_ -> firsts.add(rules.streams().trimmed()));
+        rules.bulk().log().ifPresent(log -> firsts.add(log.getSince() + 1));
+        return firsts.build().min();
+    }
+
+    /// Ends the retention of the changes below a version, in both the streams and the log. Must be
+    /// proposed as a fence.
+    public static List<Mutation> discard(PartitionState state, KeyspaceId table, long version) {
+        TableRules rules = state.tables().rules(table).orElse(null);
+        if (rules == null || state.isDropped(table)) {
+            return List.of();
+        }
+        long first = Math.min(version, state.hybridTime());
+        long since = rules.bulk().log().map(LogRule::getSince).orElse(0L);
+        TableRules trimmed =
+                rules.with(rules.streams().withoutChangesBelow(first))
+                        .with(rules.bulk().loggedSince(Math.max(since, first - 1)));
+        return trimmed.equals(rules) ? List.of() : List.of(trimmed.mutation(table));
     }
 
     /// Makes all logs of a partition start after a version, so that their readers notice a loss of

@@ -1,0 +1,175 @@
+package io.kvasir.node.replica;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.partition.bulk.LogTrims;
+import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.stream.ChangeRecord;
+import io.kvasir.node.proposer.SystemCommand;
+import io.kvasir.node.store.StoreClosedException;
+import io.kvasir.replication.Leadership;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongUnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The limit on the disk space of a node's streams and change logs. Above it, the largest of them
+/// lose their oldest changes before their retention ends. Every replica checks its own disk, and
+/// the partition's leader trims. Blocks on disk I/O.
+public final class ChangeLogQuota {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeLogQuota.class);
+
+    /// Trimming frees this much more than it must, so that it is not needed again at once.
+    private static final double TRIMMED_TO = 0.9;
+
+    /// By default, changes may use three quarters of the space that other data leaves.
+    private static final double AVAILABLE_SHARE = 0.75;
+
+    /// On a disk that other data fills, discarding smaller logs than this would not help.
+    private static final double DISK_SHARE_MIN = 0.1;
+
+    private final Replicas replicas;
+    private final LongUnaryOperator bytesMax;
+    private final Leaders leaders;
+    private final LongAdder trims = new LongAdder();
+    private volatile long bytes;
+
+    /// The client of leaders on other nodes.
+    @FunctionalInterface
+    public interface Leaders {
+        /// Asks for [ChangeLogQuota#trim] without blocking. A failure is ignored.
+        void trim(NodeId leader, PartitionId partition, KeyspaceId table, long version);
+    }
+
+    /// The retained changes of one table in one replica.
+    ///
+    /// @param first the lowest version that is retained
+    private record Log(Replica replica, KeyspaceId table, long first, long bytes) {}
+
+    /// @param bytesMax returns the limit, given the space that all change records take
+    public ChangeLogQuota(Replicas replicas, LongUnaryOperator bytesMax, Leaders leaders) {
+        this.replicas = replicas;
+        this.bytesMax = bytesMax;
+        this.leaders = leaders;
+    }
+
+    /// The limit of a node without the setting.
+    ///
+    /// @param diskBytes 0 if unknown
+    /// @param changeBytes the space that change records take, including obsolete ones
+    public static long defaultLimit(long diskBytes, long freeBytes, long changeBytes) {
+        double available = AVAILABLE_SHARE * (freeBytes + changeBytes);
+        return diskBytes == 0
+                ? Long.MAX_VALUE
+                : (long) Math.max(DISK_SHARE_MIN * diskBytes, available);
+    }
+
+    /// The size of the retained changes at the last sweep.
+    public long bytes() {
+        return bytes;
+    }
+
+    /// The number of times that this node has asked to discard changes.
+    public long trims() {
+        return trims.sum();
+    }
+
+    public void sweep() {
+        try {
+            List<Log> logs = new ArrayList<>();
+            long stored = 0;
+            for (Replica replica : replicas.all()) {
+                stored += addLogs(replica, logs);
+            }
+            List<Long> sizes = logs.stream().map(Log::bytes).toList();
+            bytes = sizes.stream().mapToLong(Long::longValue).sum();
+            long limit = bytesMax.applyAsLong(stored);
+            if (bytes > limit) {
+                long each = largestAllowed(sizes, (long) (TRIMMED_TO * limit));
+                logs.stream().filter(log -> log.bytes > each).forEach(log -> shorten(log, each));
+            }
+        } catch (StoreClosedException e) {
+            LOG.debug("a replica was removed while change logs were measured");
+        }
+    }
+
+    /// @return the space of all of the replica's change records
+    private static long addLogs(Replica replica, List<Log> logs) {
+        long stored = 0;
+        for (var each : replica.state().tables().rules().entrySet()) {
+            KeyspaceId table = new KeyspaceId(each.getKey());
+            OptionalLong first = LogTrims.firstRetained(each.getValue());
+            if (first.isPresent()) {
+                long size = bytesFrom(replica, table, first.getAsLong());
+                logs.add(new Log(replica, table, first.getAsLong(), size));
+                stored += bytesFrom(replica, table, 0);
+            }
+        }
+        return stored;
+    }
+
+    private static long bytesFrom(Replica replica, KeyspaceId table, long version) {
+        Bytes position = ChangeRecord.position(version, Bytes.EMPTY);
+        return replica.store().storedBytes(ChangeRecord.ofTable(table, position));
+    }
+
+    /// The size to which larger logs must shrink, so that all fit in `total` (max-min fairness).
+    static long largestAllowed(List<Long> sizes, long total) {
+        long left = total;
+        int sharing = sizes.size();
+        for (long size : sizes.stream().sorted().toList()) {
+            if (size > left / sharing) {
+                return left / sharing;
+            }
+            left -= size;
+            sharing--;
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private void shorten(Log log, long allowedBytes) {
+        Replica replica = log.replica;
+        long tooEarly = log.first;
+        long version = replica.state().hybridTime();
+        while (version - tooEarly > 1) {
+            long middle = tooEarly + (version - tooEarly) / 2;
+            if (bytesFrom(replica, log.table, middle) > allowedBytes) {
+                tooEarly = middle;
+            } else {
+                version = middle;
+            }
+        }
+        LOG.warn(
+                "partition {}: the changes of keyspace {} take {} bytes, and change-logs-max leaves"
+                        + " them {}; those before {} are discarded",
+                replica.partition(),
+                log.table,
+                log.bytes,
+                allowedBytes,
+                Instant.ofEpochMilli(HybridTime.millis(version)));
+        trims.increment();
+        Leadership leadership = replica.leadership();
+        if (leadership.ready()) {
+            var _ = trim(replica, log.table, version);
+        } else if (leadership.leader().isPresent()) {
+            leaders.trim(leadership.leader().get().node(), replica.partition(), log.table, version);
+        }
+    }
+
+    /// Discards a table's changes below a version, on all replicas.
+    ///
+    /// @return completes with whether that took effect
+    public static CompletableFuture<Boolean> trim(Replica leader, KeyspaceId table, long version) {
+        return leader.proposer()
+                .submit(
+                        SystemCommand.fence(
+                                (state, _, _) -> LogTrims.discard(state, table, version)));
+    }
+}
