@@ -1,10 +1,13 @@
 package io.kvasir.node.app;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.settings.Settings;
+import io.kvasir.runtime.settings.SettingsException;
 import io.kvasir.runtime.tls.TlsConfig;
 import io.kvasir.runtime.trace.TracingConfig;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +54,42 @@ public record NodeConfig(
     /// @param itemCacheBytes the heap cache of frequently read items; 0 disables it
     public record Memory(long blockCacheBytes, long writeBufferBytes, long itemCacheBytes) {
         private static final long MIN = 1 << 20;
-        public static final Memory DEFAULT = new Memory(256L << 20, 96L << 20, 64L << 20);
+        private static final long TOTAL_MIN = 1L << 30;
+
+        /// The JVM's code and threads, network buffers and RocksDB's working memory.
+        private static final long OVERHEAD_BYTES = 300L << 20;
+
+        private static final long BLOCK_CACHE_MIN = 256L << 20;
+        private static final long WRITE_BUFFER_MAX = 1L << 30;
+        private static final long ITEM_CACHE_DEFAULT = 64L << 20;
+
+        /// Reads the sizes, and derives those that are not set from the setting `memory`. A quarter
+        /// of it is left to the page cache and to fragmentation.
+        ///
+        /// @param totalDefault the default of `memory`
+        /// @param heapBytes the JVM's heap limit, which the launcher derives from the same setting
+        static Memory from(Settings settings, long totalDefault, long heapBytes) {
+            long total = settings.bytes("memory", Math.max(TOTAL_MIN, totalDefault));
+            if (total < TOTAL_MIN) {
+                throw new SettingsException(
+                        "memory is " + total + " bytes; it must be at least 1GB");
+            }
+            long left = total - total / 4 - heapBytes - OVERHEAD_BYTES;
+            long cache = settings.bytes("block-cache", Math.max(BLOCK_CACHE_MIN, left));
+            return new Memory(
+                    cache,
+                    settings.bytes(
+                            "write-buffer", Math.clamp(cache / 8 * 3, MIN, WRITE_BUFFER_MAX)),
+                    settings.bytes("item-cache", Math.max(ITEM_CACHE_DEFAULT, heapBytes / 32)));
+        }
+
+        /// The launcher knows whether the node has a container to itself. Otherwise other servers
+        /// may share the machine.
+        private static long totalDefault() {
+            OperatingSystemMXBean system =
+                    ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+            return Long.getLong("kvasir.memory-default", system.getTotalMemorySize() / 4);
+        }
 
         public Memory {
             if (writeBufferBytes < MIN || blockCacheBytes < writeBufferBytes) {
@@ -109,10 +147,7 @@ public record NodeConfig(
                 settings.path("data", Path.of("data", "node")),
                 settings.text("zone", ""),
                 settings.list("control-planes", List.of("127.0.0.1:7500")),
-                new Memory(
-                        settings.bytes("block-cache", Memory.DEFAULT.blockCacheBytes()),
-                        settings.bytes("write-buffer", Memory.DEFAULT.writeBufferBytes()),
-                        settings.bytes("item-cache", Memory.DEFAULT.itemCacheBytes())),
+                Memory.from(settings, Memory.totalDefault(), Runtime.getRuntime().maxMemory()),
                 new Timing(
                         settings.duration("heartbeat", Timing.DEFAULT.heartbeat()),
                         settings.duration("staleness-max", Timing.DEFAULT.stalenessMax()),
