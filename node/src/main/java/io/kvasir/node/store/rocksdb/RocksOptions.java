@@ -1,6 +1,8 @@
 package io.kvasir.node.store.rocksdb;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.kvasir.node.store.StoreException;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -10,6 +12,7 @@ import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -49,7 +52,11 @@ final class RocksOptions implements AutoCloseable {
     private static final int BACKGROUND_JOBS =
             Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 4);
 
-    private static final int OPEN_FILES_MAX = 2048;
+    private static final int OPEN_FILES_MIN = 2048;
+
+    /// Enough for 6 TB. RocksDB keeps some memory for each open file.
+    private static final int OPEN_FILES_MAX = 100_000;
+
     private static final long SYNC_EVERY_BYTES = 1L << 20;
 
     /// The deletion rate of obsolete files. On a file system with online discard, deleting a few
@@ -100,7 +107,7 @@ final class RocksOptions implements AutoCloseable {
                         .setWriteBufferManager(writeBuffers)
                         .setStatistics(statistics)
                         .setMaxBackgroundJobs(BACKGROUND_JOBS)
-                        .setMaxOpenFiles(OPEN_FILES_MAX)
+                        .setMaxOpenFiles(openFilesMax())
                         .setBytesPerSync(SYNC_EVERY_BYTES)
                         // Otherwise the disk queue fills up and delays Raft log syncs.
                         .setStrictBytesPerSync(true)
@@ -137,6 +144,16 @@ final class RocksOptions implements AutoCloseable {
                         cache);
     }
 
+    /// Half of the process's limit, so that reads of a large store need not reopen files.
+    private static int openFilesMax() {
+        long limit =
+                ManagementFactory.getOperatingSystemMXBean()
+                                instanceof UnixOperatingSystemMXBean unix
+                        ? unix.getMaxFileDescriptorCount()
+                        : 0;
+        return Math.clamp(limit / 2, OPEN_FILES_MIN, OPEN_FILES_MAX);
+    }
+
     /// RocksJava has the collector's setter only on `Options`.
     private static ColumnFamilyOptions compactingOnDeletion() {
         try (Options options = new Options();
@@ -167,6 +184,10 @@ final class RocksOptions implements AutoCloseable {
                 .setFilterPolicy(bloom)
                 .setWholeKeyFiltering(true)
                 .setBlockSize(BLOCK_BYTES)
+                // A miss then loads 4 KB of a file's index and filter instead of all 250 KB.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setPinTopLevelIndexAndFilter(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
