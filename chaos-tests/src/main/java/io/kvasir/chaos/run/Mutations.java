@@ -21,7 +21,10 @@ import java.util.function.Consumer;
 public final class Mutations {
     private static final int ATTEMPTS_MAX = 3;
     private static final double MINUTES = 1;
-    private static final int SIMULATED_SEEDS = 400;
+
+    /// A simulation ends at its first violation. The rarest takes about a thousand seeds.
+    private static final int SIMULATED_SEEDS = 2_000;
+
     private static final long SIMULATION_MINUTES_MAX = 10;
     private static final int CLIENTS = 8;
     private static final int RATE = 300;
@@ -86,7 +89,7 @@ public final class Mutations {
         for (int i = 0; i < ATTEMPTS_MAX && caught.isEmpty(); i++) {
             caught =
                     mutation.means() == Mutation.Environment.SIMULATION
-                            ? simulated(mutation)
+                            ? simulated(mutation, i)
                             : onProcesses(mutation, i);
         }
         long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
@@ -95,10 +98,10 @@ public final class Mutations {
     }
 
     /// Runs the simulation in a separate JVM, because the property is read only once.
-    private Optional<String> simulated(Mutation mutation) throws IOException {
+    private Optional<String> simulated(Mutation mutation, int attempt) throws IOException {
         Path output = work.resolve(mutation.name() + ".out");
         Process process =
-                new ProcessBuilder(simulation(mutation))
+                new ProcessBuilder(simulation(mutation, seed.fork("attempt-" + attempt)))
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .redirectInput(new File("/dev/null"))
@@ -120,7 +123,7 @@ public final class Mutations {
         }
     }
 
-    private List<String> simulation(Mutation mutation) {
+    private static List<String> simulation(Mutation mutation, Seed first) {
         List<String> command =
                 new ArrayList<>(
                         Build.present()
@@ -143,7 +146,7 @@ public final class Mutations {
                         "--seeds",
                         Integer.toString(SIMULATED_SEEDS),
                         "--seed",
-                        seed.toString()));
+                        first.toString()));
         return command;
     }
 
