@@ -33,6 +33,7 @@ import io.kvasir.router.grpc.ResponseAccounting;
 import io.kvasir.router.grpc.TablesService;
 import io.kvasir.router.http.HttpServer;
 import io.kvasir.router.http.NettyHttpServer;
+import io.kvasir.router.limit.DelayLimit;
 import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.router.metrics.RouterMetrics;
@@ -156,7 +157,12 @@ public final class Router implements AutoCloseable {
         NetworkThreads network = parts.add(NetworkThreads.start());
         RoutedNetwork routed = new RoutedNetwork(network, tls.credentials(), tracing);
         RoutingCore core = parts.add(RoutingCore.start(routing(config), metrics, routed));
-        RequestLimit limit = new RequestLimit(config.requestsMax());
+        RequestLimit limit =
+                new RequestLimit(
+                        config.requestsMax(),
+                        new DelayLimit(config.queueDelayMax(), System::nanoTime),
+                        network::after,
+                        metrics::throttledWrite);
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
         JobServices jobs =

@@ -21,6 +21,7 @@ import java.util.Optional;
 /// @param zone the router's zone, whose replicas count as near; if empty, all replicas do
 /// @param requestTimeout applies to requests without a deadline
 /// @param requestsMax the limit of requests in flight, apart from a reserve for quiet tables
+/// @param queueDelayMax the queueing delay above which a busy table is throttled; zero disables it
 /// @param grpcConnectionAge the age at which gRPC clients are asked to reconnect; zero disables it
 /// @param cacheBytes the memory limit of the cache; zero disables it
 /// @param strongIndexReads whether every index read sees all earlier writes
@@ -36,6 +37,7 @@ public record RouterConfig(
         String zone,
         Duration requestTimeout,
         int requestsMax,
+        Duration queueDelayMax,
         Duration grpcConnectionAge,
         long cacheBytes,
         boolean strongIndexReads,
@@ -48,6 +50,7 @@ public record RouterConfig(
     public static final int DYNAMODB_PORT_DEFAULT = 8000;
     public static final Duration REQUEST_TIMEOUT_DEFAULT = Duration.ofSeconds(10);
     public static final int REQUESTS_MAX_DEFAULT = 8192;
+    public static final Duration QUEUE_DELAY_MAX_DEFAULT = Duration.ofMillis(20);
     public static final Duration GRPC_CONNECTION_AGE_DEFAULT = Duration.ofMinutes(5);
     public static final long CACHE_BYTES_DEFAULT = 64L << 20;
     private static final Duration GRPC_CONNECTION_AGE_MAX = Duration.ofDays(1);
@@ -74,6 +77,7 @@ public record RouterConfig(
                 "",
                 REQUEST_TIMEOUT_DEFAULT,
                 REQUESTS_MAX_DEFAULT,
+                QUEUE_DELAY_MAX_DEFAULT,
                 GRPC_CONNECTION_AGE_DEFAULT,
                 CACHE_BYTES_DEFAULT,
                 false,
@@ -100,6 +104,11 @@ public record RouterConfig(
                         Duration.ofMillis(1),
                         CallDispatcher.DEADLINE_MAX),
                 settings.integer("requests-max", REQUESTS_MAX_DEFAULT, 1, REQUESTS_MAX_MAX),
+                settings.duration(
+                        "queue-delay-max",
+                        QUEUE_DELAY_MAX_DEFAULT,
+                        Duration.ZERO,
+                        CallDispatcher.DEADLINE_MAX),
                 settings.duration(
                         "grpc-connection-age",
                         GRPC_CONNECTION_AGE_DEFAULT,
@@ -142,6 +151,7 @@ public record RouterConfig(
                 zone,
                 requestTimeout,
                 requestsMax,
+                queueDelayMax,
                 grpcConnectionAge,
                 cacheBytes,
                 strongIndexReads,

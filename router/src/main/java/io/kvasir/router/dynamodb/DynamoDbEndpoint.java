@@ -18,6 +18,7 @@ import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.RequestReader;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.json.TableNamePeek;
 import io.kvasir.router.dynamodb.operation.CacheAge;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
@@ -188,7 +189,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
 
     private HttpReply success(@Nullable Operation operation, String contentType, byte[] body) {
         Reservation memory =
-                operation != null && operation.isLargeRead()
+                operation != null && operation.cost() == Operation.Cost.LARGE_READ
                         ? unsent.tryAdd(body.length, () -> {})
                                 .orElseThrow(() -> ErrorMapping.exception(unsent.throttled()))
                         : Reservation.NONE;
@@ -258,7 +259,20 @@ public final class DynamoDbEndpoint implements HttpHandler {
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);
         }
-        return response.whenComplete((body, thrown) -> limit.leave());
+        return response.exceptionallyCompose(this::afterPause)
+                .whenComplete((body, thrown) -> limit.leave());
+    }
+
+    /// Delays the response to a request that the router has throttled for its table's load.
+    private CompletableFuture<byte[]> afterPause(Throwable thrown) {
+        CompletableFuture<byte[]> failed = CompletableFuture.failedFuture(thrown);
+        boolean isOverload =
+                Errors.cause(thrown) instanceof DynamoDbException known
+                        && known.error()
+                                .throttling()
+                                .filter(each -> each.cause() == Throttling.Cause.ROUTER_REQUESTS)
+                                .isPresent();
+        return isOverload ? limit.pause().thenCompose(_ -> failed) : failed;
     }
 
     private CompletableFuture<byte[]> respond(
@@ -311,6 +325,12 @@ public final class DynamoDbEndpoint implements HttpHandler {
                 throw DynamoDbException.serialization("");
             }
             throw Operations.none(request.header(TARGET));
+        }
+        if (operation.cost() == Operation.Cost.ITEM_WRITE && limit.isThrottling()) {
+            RequestFailedException throttled = limit.checkWrite(TableNamePeek.of(body.array()));
+            if (throttled != null) {
+                return CompletableFuture.failedFuture(ErrorMapping.exception(throttled.failure()));
+            }
         }
         Structure input = RequestReader.read(body.array(), operation.input());
         operation.constraints().accept(input);

@@ -120,6 +120,10 @@ public final class CallDispatcher {
         dispatch(operation, deadlineDefault, work, callback);
     }
 
+    RequestLimit limit() {
+        return limit;
+    }
+
     /// The timeout of requests without a deadline.
     Duration deadlineDefault() {
         return deadlineDefault;

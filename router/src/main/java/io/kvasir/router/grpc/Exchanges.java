@@ -15,6 +15,7 @@ import io.kvasir.proto.internal.v1.RawExchangeReplies;
 import io.kvasir.proto.internal.v1.RawExchangeReply;
 import io.kvasir.proto.internal.v1.RawExchangeRequests;
 import io.kvasir.proto.v1.ExchangeRequest;
+import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.rpc.BatchScope;
@@ -135,6 +136,9 @@ final class Exchanges {
 
         /// An unparsable request is rejected without affecting the others.
         private void start(ByteString bytes) {
+            if (throttlesEarly(bytes)) {
+                return;
+            }
             ExchangeRequest request;
             try {
                 request = ExchangeRequest.parseFrom(bytes);
@@ -147,6 +151,24 @@ final class Exchanges {
                 return;
             }
             start(request);
+        }
+
+        /// Throttles a write without parsing it. The caller is authenticated all the same, or
+        /// anyone could learn which tables are busy.
+        private boolean throttlesEarly(ByteString bytes) {
+            RequestLimit limit = dispatcher.limit();
+            WritePeek write = limit.isThrottling() ? WritePeek.of(bytes) : null;
+            RequestFailedException throttled =
+                    write == null ? null : limit.checkWrite(write.table());
+            if (write == null || throttled == null) {
+                return false;
+            }
+            dispatch(
+                    ExchangeRequest.newBuilder().setId(write.id()).build(),
+                    write.operation(),
+                    false,
+                    _ -> CompletableFuture.failedFuture(throttled));
+            return true;
         }
 
         private static long id(ByteString bytes) {

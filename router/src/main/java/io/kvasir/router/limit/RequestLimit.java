@@ -7,28 +7,48 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.limit.Reserve;
 import io.kvasir.routing.request.DataRequest;
+import io.kvasir.routing.rpc.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A limit on requests in flight. Excess requests are rejected immediately, instead of queuing
 /// until their callers have timed out.
 ///
-/// A request is checked twice. `enter` runs before it is parsed, and admits it up to the limit plus
-/// a [Reserve]. The data plane from `guard` knows its tables, and keeps the reserve for tables with
-/// few requests in flight.
+/// `enter` runs before a request is parsed, and admits it up to the limit plus a [Reserve]. The
+/// data plane from `guard` knows its tables. It keeps the reserve for tables with few requests in
+/// flight, and applies the [DelayLimit].
 public final class RequestLimit {
-    private static final Duration RETRY_AFTER = Duration.ofMillis(50);
+    static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
     private final int max;
     private final Reserve<TableName> reserve;
     private final AtomicInteger inFlight = new AtomicInteger();
 
+    private final DelayLimit delays;
+    private final Timer timer;
+    private final BiConsumer<TableName, RequestFailedException> throttledEarly;
+
+    /// Creates a limit that ignores delay.
     public RequestLimit(int max) {
+        this(max, new DelayLimit(Duration.ZERO, () -> 0), (_, task) -> task.run(), (_, _) -> {});
+    }
+
+    /// @param throttledEarly is told of the writes that `checkWrite` throttles
+    public RequestLimit(
+            int max,
+            DelayLimit delays,
+            Timer timer,
+            BiConsumer<TableName, RequestFailedException> throttledEarly) {
         this.max = max;
         this.reserve = new Reserve<>(max);
+        this.delays = delays;
+        this.timer = timer;
+        this.throttledEarly = throttledEarly;
     }
 
     /// @throws RequestFailedException if the reserve is used up too; otherwise `leave` must follow
@@ -47,6 +67,35 @@ public final class RequestLimit {
         return inFlight.get();
     }
 
+    /// Whether a table is being throttled for its delay, so that `checkWrite` is worth its cost.
+    public boolean isThrottling() {
+        return delays.isThrottling();
+    }
+
+    /// Throttles a write before its item is parsed, which would cost more than all the rest.
+    ///
+    /// @param table any text
+    /// @return null if the request may continue
+    public @Nullable RequestFailedException checkWrite(String table) {
+        RequestFailedException throttled = delays.throttleWrite(table);
+        if (throttled != null) {
+            throttledEarly.accept(new TableName(table), throttled);
+        }
+        return throttled;
+    }
+
+    /// Completes after the time that a throttled caller should wait, or at once if slots are
+    /// scarce. A client with one request per connection then cannot send throttled requests in a
+    /// tight loop.
+    public CompletableFuture<Boolean> pause() {
+        if (inFlight.get() > max / 2) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> paused = new CompletableFuture<>();
+        timer.after(RETRY_AFTER.toNanos(), () -> paused.complete(true));
+        return paused;
+    }
+
     /// Returns a data plane for requests that have passed `enter`.
     public DataPlane guard(DataPlane data) {
         return new GuardedDataPlane(data, this);
@@ -56,7 +105,7 @@ public final class RequestLimit {
     <T> CompletableFuture<T> admit(DataRequest<T> request, Supplier<CompletableFuture<T>> start) {
         int count = inFlight.get();
         if (!reserve.isTracked(count)) {
-            return start.get();
+            return delays.admit(request, start);
         }
         List<TableName> names = request.tables();
         for (int i = 0; i < names.size(); i++) {
@@ -65,7 +114,7 @@ public final class RequestLimit {
                 return CompletableFuture.failedFuture(throttled(names.get(i).value()));
             }
         }
-        return start.get().whenComplete((_, _) -> names.forEach(reserve::release));
+        return delays.admit(request, start).whenComplete((_, _) -> names.forEach(reserve::release));
     }
 
     /// @param table empty if the request's tables are not known yet

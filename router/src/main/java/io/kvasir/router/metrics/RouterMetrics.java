@@ -2,6 +2,7 @@ package io.kvasir.router.metrics;
 
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.routing.DataPlane;
@@ -13,6 +14,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,6 +88,11 @@ public final class RouterMetrics implements RoutingEvents {
     /// Returns a data plane whose requests are measured by table.
     public DataPlane measuring(DataPlane data) {
         return new MeasuredDataPlane(data, tables);
+    }
+
+    /// Records a write that was throttled before it reached the data plane.
+    public void throttledWrite(TableName table, RequestFailedException throttled) {
+        tables.record(TableRequests.Kind.WRITE, List.of(table), 0, false, throttled);
     }
 
     /// Registers a gauge that is evaluated on each scrape.

@@ -79,7 +79,7 @@ final class TableRequests {
         return reply;
     }
 
-    private void record(
+    void record(
             Kind kind,
             List<TableName> names,
             long startNanos,

@@ -79,6 +79,7 @@ class LeaderlessPartitionTest {
                                 "",
                                 WAIT,
                                 REQUESTS_MAX,
+                                RouterConfig.QUEUE_DELAY_MAX_DEFAULT,
                                 Duration.ZERO,
                                 0,
                                 false,

@@ -21,8 +21,7 @@ import java.util.function.Function;
 /// @param name the part of `X-Amz-Target` after the dot
 /// @param constraints the checks that DynamoDB's framework applies before the operation
 /// @param blocks whether the rule or the handler may block, and therefore needs its own thread
-/// @param isLargeRead whether the operation has no effect and its response can be large, so that it
-///   is throttled while the memory for unsent responses is full
+/// @param cost how the operation is throttled under overload
 public record Operation(
         String service,
         String name,
@@ -32,9 +31,19 @@ public record Operation(
         Handler<CompletableFuture<byte[]>> handler,
         boolean blocks,
         Function<Structure, Forwarding> forwarding,
-        boolean isLargeRead) {
+        Cost cost) {
     /// The service of all operations except those of the Streams API.
     public static final String DYNAMODB = "DynamoDB_20120810";
+
+    /// What makes an operation expensive.
+    public enum Cost {
+        NORMAL,
+        /// It has no effect and its response can be large, so it is throttled while the memory for
+        /// unsent responses is full.
+        LARGE_READ,
+        /// It writes one item of the table `TableName`, so it can be throttled before it is parsed.
+        ITEM_WRITE
+    }
 
     /// The implementation of an operation.
     ///
@@ -88,18 +97,17 @@ public record Operation(
                 handler,
                 blocks,
                 _ -> Forwarding.NONE,
-                false);
+                Cost.NORMAL);
     }
 
     public Operation inService(String other) {
         return new Operation(
-                other, name, input, constraints, rule, handler, blocks, forwarding, isLargeRead);
+                other, name, input, constraints, rule, handler, blocks, forwarding, cost);
     }
 
     /// Replaces the check of the shape's constraints.
     public Operation withConstraints(Consumer<Structure> check) {
-        return new Operation(
-                service, name, input, check, rule, handler, blocks, forwarding, isLargeRead);
+        return new Operation(service, name, input, check, rule, handler, blocks, forwarding, cost);
     }
 
     /// Adds a check that runs before the constraints.
@@ -109,13 +117,12 @@ public record Operation(
 
     /// Only blocking operations can be forwarded.
     public Operation forwardedAs(Function<Structure, Forwarding> kind) {
-        return new Operation(
-                service, name, input, constraints, rule, handler, blocks, kind, isLargeRead);
+        return new Operation(service, name, input, constraints, rule, handler, blocks, kind, cost);
     }
 
-    public Operation asLargeRead() {
+    public Operation costing(Cost kind) {
         return new Operation(
-                service, name, input, constraints, rule, handler, blocks, forwarding, true);
+                service, name, input, constraints, rule, handler, blocks, forwarding, kind);
     }
 
     /// Applies the rule.

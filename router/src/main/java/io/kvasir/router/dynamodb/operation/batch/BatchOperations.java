@@ -19,7 +19,7 @@ public final class BatchOperations {
                                 BatchOperations::precheck,
                                 new BatchGetItemHandler(core))
                         .withConstraints(BatchGetItemHandler::checkConstraints)
-                        .asLargeRead(),
+                        .costing(Operation.Cost.LARGE_READ),
                 Operation.blocking(
                                 BatchWriteItemHandler.INPUT,
                                 BatchOperations::precheck,

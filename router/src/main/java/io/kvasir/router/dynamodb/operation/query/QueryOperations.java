@@ -14,8 +14,8 @@ public final class QueryOperations {
         return List.of(
                 Operation.blocking(QueryHandler.INPUT, AccessRule.PRECHECK, new QueryHandler(core))
                         .checkingFirst(request -> ParameterCheck.operator(request, ""))
-                        .asLargeRead(),
+                        .costing(Operation.Cost.LARGE_READ),
                 Operation.blocking(ScanHandler.INPUT, AccessRule.PRECHECK, new ScanHandler(core))
-                        .asLargeRead());
+                        .costing(Operation.Cost.LARGE_READ));
     }
 }

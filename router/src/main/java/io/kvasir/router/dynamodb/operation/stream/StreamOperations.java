@@ -43,7 +43,7 @@ public final class StreamOperations {
                                 GetRecordsHandler.INPUT,
                                 StreamOperations::authorizeRecords,
                                 new GetRecordsHandler(core, arn, shards, clock))
-                        .asLargeRead());
+                        .costing(Operation.Cost.LARGE_READ));
     }
 
     /// The Streams API has its own target prefix, and omits the invalid values from its messages.

@@ -20,7 +20,7 @@ public final class TransactionOperations {
                                 TransactGetItemsHandler.INPUT,
                                 precheck,
                                 new TransactGetItemsHandler(core))
-                        .asLargeRead(),
+                        .costing(Operation.Cost.LARGE_READ),
                 Operation.blocking(
                         TransactWriteItemsHandler.INPUT,
                         precheck,
