@@ -329,7 +329,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
         if (operation.cost() == Operation.Cost.ITEM_WRITE && limit.isThrottling()) {
             RequestFailedException throttled = limit.checkWrite(TableNamePeek.of(body.array()));
             if (throttled != null) {
-                return CompletableFuture.failedFuture(ErrorMapping.exception(throttled.failure()));
+                return RequestLimit.failed(ErrorMapping.exception(throttled.failure()));
             }
         }
         Structure input = RequestReader.read(body.array(), operation.input());

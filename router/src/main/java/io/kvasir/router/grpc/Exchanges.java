@@ -167,7 +167,7 @@ final class Exchanges {
                     ExchangeRequest.newBuilder().setId(write.id()).build(),
                     write.operation(),
                     false,
-                    _ -> CompletableFuture.failedFuture(throttled));
+                    _ -> RequestLimit.failed(throttled));
             return true;
         }
 

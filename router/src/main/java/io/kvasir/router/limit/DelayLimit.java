@@ -60,7 +60,7 @@ public final class DelayLimit {
             RequestFailedException throttled = lane.enter(begun);
             if (throttled != null) {
                 entered.forEach(each -> each.leave(begun, begun, false));
-                return CompletableFuture.failedFuture(throttled);
+                return RequestLimit.failed(throttled);
             }
             entered.add(lane);
         }

@@ -11,6 +11,7 @@ import io.kvasir.routing.rpc.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -94,6 +95,25 @@ public final class RequestLimit {
         CompletableFuture<Boolean> paused = new CompletableFuture<>();
         timer.after(RETRY_AFTER.toNanos(), () -> paused.complete(true));
         return paused;
+    }
+
+    /// A failed future whose later stages capture no stack trace, which would cost more than the
+    /// rest of a throttle.
+    public static <T> CompletableFuture<T> failed(Throwable cause) {
+        return CompletableFuture.failedFuture(new StacklessException(cause));
+    }
+
+    private static final class StacklessException extends CompletionException {
+        private static final long serialVersionUID = 1L;
+
+        StacklessException(Throwable cause) {
+            super(null, cause);
+        }
+
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
+        }
     }
 
     /// Returns a data plane for requests that have passed `enter`.

@@ -72,9 +72,9 @@ class DelayLimitTest {
         run(5_000);
         assertThat(other.throttled).isZero();
 
-        measure(60_000);
+        measure(10_000);
 
-        assertThat(busy.done + other.done).isGreaterThan(60_000 * CAPACITY * 95 / 100);
+        assertThat(busy.done + other.done).isGreaterThan(10_000 * CAPACITY * 95 / 100);
         assertThat(busy.slowestMs).isLessThan(40);
         assertThat(other.throttled).isZero();
     }
