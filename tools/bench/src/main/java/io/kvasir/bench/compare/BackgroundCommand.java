@@ -83,6 +83,7 @@ abstract class BackgroundCommand implements Callable<Integer> {
         directory.during(
                 place,
                 servers::stop,
+                servers::checkRunning,
                 () -> {
                     servers.start();
                     show(run.measure(servers.routers()));

@@ -1,6 +1,7 @@
 package io.kvasir.bench.compare;
 
 import io.kvasir.bench.load.Call;
+import io.kvasir.bench.process.ServerWatchdog;
 import io.kvasir.bench.servers.KvasirServers;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
@@ -86,6 +87,7 @@ abstract class ClusterBenchmark implements Callable<Integer> {
         directory.during(
                 place,
                 () -> regions.servers().forEach(ServerProcess::kill),
+                () -> ServerWatchdog.checkRunning(regions.servers()),
                 () -> {
                     regions.first().addArchive();
                     regions.servers().forEach(this::start);

@@ -76,6 +76,7 @@ public final class CompareCommand implements Callable<Integer> {
         directory.during(
                 place,
                 () -> chosen.forEach(TargetServers::stopQuietly),
+                () -> chosen.forEach(Target::checkRunning),
                 () ->
                         showing.show(
                                 screen,

@@ -103,7 +103,11 @@ public final class GrowthCommand implements Callable<Integer> {
         Target chosen = chosen(new Targets(site, servers));
         Growth growth =
                 new Growth(plan, chosen, servers, atRest, load.random(), screen.err()::println);
-        directory.during(place, servers::stop, () -> show(growth.run(thenItems, thenPartitions)));
+        directory.during(
+                place,
+                servers::stop,
+                servers::checkRunning,
+                () -> show(growth.run(thenItems, thenPartitions)));
         return 0;
     }
 

@@ -87,6 +87,7 @@ public final class HotKeyCommand implements Callable<Integer> {
         directory.during(
                 place,
                 servers::stop,
+                servers::checkRunning,
                 () -> {
                     servers.start(Map.of("initial-partitions", "1"));
                     try (KvasirClient client = KvasirServers.client(servers.routers()).build()) {

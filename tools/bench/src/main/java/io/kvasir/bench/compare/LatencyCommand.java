@@ -110,6 +110,7 @@ public final class LatencyCommand implements Callable<Integer> {
         directory.during(
                 place,
                 servers::close,
+                () -> targets.forEach(Target::checkRunning),
                 () -> {
                     Files.createDirectories(place);
                     show(measure(servers, targets, partitions, logs));

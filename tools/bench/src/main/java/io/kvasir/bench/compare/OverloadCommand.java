@@ -109,6 +109,7 @@ public final class OverloadCommand implements Callable<Integer> {
         directory.during(
                 place,
                 servers::stop,
+                servers::checkRunning,
                 () -> {
                     servers.start(Map.of("initial-partitions", "1"));
                     show(overload.run(servers.routers(), ClientSecurity.NONE));

@@ -1,5 +1,6 @@
 package io.kvasir.bench.compare;
 
+import io.kvasir.bench.process.ServerWatchdog;
 import io.kvasir.runtime.file.DirectoryContent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,11 +22,17 @@ public final class WorkDirectory {
     ///
     /// @param path the directory
     /// @param stop stops the servers; does nothing if none is running
-    void during(Path path, Runnable stop, Work work) throws Exception {
+    /// @param checkRunning see [ServerWatchdog]
+    void during(Path path, Runnable stop, Runnable checkRunning, Work work) throws Exception {
         Thread ending = Thread.ofPlatform().name("bench-stop").unstarted(() -> clear(path, stop));
         Runtime.getRuntime().addShutdownHook(ending);
         try {
-            work.run();
+            ServerWatchdog.run(
+                    checkRunning,
+                    () -> {
+                        work.run();
+                        return true;
+                    });
         } finally {
             clear(path, stop);
             forget(ending);

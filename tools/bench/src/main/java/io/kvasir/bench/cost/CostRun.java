@@ -2,6 +2,7 @@ package io.kvasir.bench.cost;
 
 import io.kvasir.bench.process.ServerCpu;
 import io.kvasir.bench.process.ServerUse;
+import io.kvasir.bench.process.ServerWatchdog;
 import io.kvasir.bench.servers.Compactions;
 import io.kvasir.bench.store.ItemBatches;
 import io.kvasir.client.GetItem;
@@ -76,8 +77,12 @@ final class CostRun {
         try {
             CostRun run = new CostRun(cluster, bytes, log);
             run.figures.put("partitions", partitions);
-            run.measure();
-            return run.figures;
+            return ServerWatchdog.run(
+                    () -> ServerWatchdog.checkRunning(cluster.servers()),
+                    () -> {
+                        run.measure();
+                        return run.figures;
+                    });
         } finally {
             cluster.killAll();
             Runtime.getRuntime().removeShutdownHook(onExit);

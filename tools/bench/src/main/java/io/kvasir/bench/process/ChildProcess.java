@@ -19,6 +19,7 @@ public final class ChildProcess implements AutoCloseable {
     private final String name;
     private final Process process;
     private final Path log;
+    private volatile boolean closed;
 
     private ChildProcess(String name, Process process, Path log) {
         this.name = name;
@@ -50,9 +51,10 @@ public final class ChildProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /// @throws IllegalStateException if the process has exited; the message has the log's tail
+    /// @throws IllegalStateException if the process has exited by itself; the message has the log's
+    ///   tail
     public void checkRunning() {
-        if (!process.isAlive()) {
+        if (!process.isAlive() && !closed) {
             throw new IllegalStateException(
                     name + " exited with status " + process.exitValue() + ":\n" + logTail());
         }
@@ -78,6 +80,7 @@ public final class ChildProcess implements AutoCloseable {
     /// Terminates the process, and kills it after a timeout.
     @Override
     public void close() {
+        closed = true;
         Signal.CONTINUE.send(process.isAlive() ? List.of(pid()) : List.of());
         process.destroy();
         try {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /// A three-node Cassandra cluster on loopback addresses, with three replicas and the commit log
@@ -66,7 +67,7 @@ final class CassandraTarget implements Target {
     private final Site site;
     private final int clientPort;
     private final int peerPort;
-    private final List<ChildProcess> nodes = new ArrayList<>();
+    private final List<ChildProcess> nodes = new CopyOnWriteArrayList<>();
 
     CassandraTarget(Site site) {
         this.site = site;

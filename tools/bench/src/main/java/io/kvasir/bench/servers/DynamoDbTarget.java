@@ -41,6 +41,11 @@ record DynamoDbTarget(String name, KvasirServers servers, Function<HttpEndpoint,
     }
 
     @Override
+    public void checkRunning() {
+        servers.checkRunning();
+    }
+
+    @Override
     public Store connect() {
         return client.apply(servers.dynamoDb());
     }

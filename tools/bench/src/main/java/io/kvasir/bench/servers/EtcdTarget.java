@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// A three-member etcd cluster from Debian's package, with default settings: a majority syncs each
 /// write to disk before it is acknowledged.
@@ -21,7 +22,7 @@ final class EtcdTarget implements Target {
     private static final String QUOTA_BYTES = "8589934592";
 
     private final Site site;
-    private final List<ChildProcess> members = new ArrayList<>();
+    private final List<ChildProcess> members = new CopyOnWriteArrayList<>();
     private final List<String> endpoints = new ArrayList<>();
 
     EtcdTarget(Site site) {

@@ -1,5 +1,6 @@
 package io.kvasir.bench.servers;
 
+import io.kvasir.bench.process.ServerWatchdog;
 import io.kvasir.bench.store.HttpEndpoint;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
@@ -30,7 +31,7 @@ public final class KvasirServers {
     private final Path directory;
     private final LoopbackPorts ports;
     private final Variant variant;
-    private @Nullable LocalCluster cluster;
+    private volatile @Nullable LocalCluster cluster;
 
     /// Shared by the router and direct clients; null without TLS.
     private @Nullable IssuedCertificate routerFiles;
@@ -90,6 +91,14 @@ public final class KvasirServers {
             server.requireTls(own.certificate(), own.key(), own.authority());
         }
         routerFiles = router;
+    }
+
+    /// @throws IllegalStateException if a server has exited by itself
+    public void checkRunning() {
+        LocalCluster running = cluster;
+        if (running != null) {
+            ServerWatchdog.checkRunning(running.servers());
+        }
     }
 
     public void stop() {

@@ -34,6 +34,11 @@ record KvasirTarget(String name, KvasirServers servers, boolean direct, boolean 
     }
 
     @Override
+    public void checkRunning() {
+        servers.checkRunning();
+    }
+
+    @Override
     public Store connect() {
         return KvasirStore.connect(
                 servers.clientFor(direct ? servers.controlPlanes() : servers.routers()),

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// A three-member MongoDB replica set. Each cache is as large as a Kvasir node's `block-cache`; by
 /// default each would take half of the memory.
@@ -32,7 +33,7 @@ final class MongoDbTarget implements Target {
     private static final long POLL_MILLIS = 100;
 
     private final Site site;
-    private final List<ChildProcess> members = new ArrayList<>();
+    private final List<ChildProcess> members = new CopyOnWriteArrayList<>();
     private final List<String> addresses = new ArrayList<>();
 
     MongoDbTarget(Site site) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /// PostgreSQL from Debian's package, with a primary and a synchronous standby. A commit is
@@ -28,7 +29,7 @@ final class PostgresTarget implements Target {
     private final Site site;
     private final int primaryPort;
     private final int standbyPort;
-    private final List<ChildProcess> servers = new ArrayList<>();
+    private final List<ChildProcess> servers = new CopyOnWriteArrayList<>();
 
     PostgresTarget(Site site) {
         this.site = site;

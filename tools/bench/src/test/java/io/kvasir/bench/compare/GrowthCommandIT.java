@@ -1,11 +1,16 @@
 package io.kvasir.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.kvasir.launcher.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("soak")
@@ -50,6 +55,24 @@ class GrowthCommandIT {
         assertThat(command.errors().lines().filter(line -> line.startsWith("compacted after")))
                 .hasSize(3);
         assertThat(directory.resolve("steps.svg")).content().contains(">500<", ">1,000<");
+        assertThat(directory.resolve("kvasir-growth")).doesNotExist();
+    }
+
+    @Test
+    @Timeout(120)
+    void failsPromptlyWhenANodeDies() {
+        var status =
+                CompletableFuture.supplyAsync(() ->
+                        command.run("bench", "growth", "--items=100000000", "--dir=" + directory));
+        Path cluster = directory.resolve("kvasir-growth/kvasir");
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> LocalCluster.open(cluster).server("node-1").notReady().isEmpty());
+
+        LocalCluster.open(cluster).server("node-1").kill();
+
+        assertThat(status.join()).isEqualTo(1);
+        assertThat(command.errors()).contains("node-1 has exited");
         assertThat(directory.resolve("kvasir-growth")).doesNotExist();
     }
 

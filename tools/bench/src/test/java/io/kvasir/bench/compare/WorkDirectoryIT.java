@@ -65,6 +65,7 @@ class WorkDirectoryIT {
                                     await().until(() -> STANDING.contains(work.getState()));
                                 }
                             },
+                            () -> {},
                             () -> {
                                 Files.createDirectory(data);
                                 stopped.await();
