@@ -1,9 +1,13 @@
 package io.kvasir.bench.compare;
 
 import io.kvasir.bench.load.Flood;
+import io.kvasir.bench.load.GrpcFlood;
+import io.kvasir.bench.load.HttpFlood;
 import io.kvasir.bench.load.OpenLoop;
 import io.kvasir.bench.load.Window;
 import io.kvasir.bench.servers.KvasirServers;
+import io.kvasir.bench.store.DynamoDbHttpStore;
+import io.kvasir.bench.store.HttpEndpoint;
 import io.kvasir.cli.option.ClientSecurity;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
@@ -17,10 +21,14 @@ import io.kvasir.model.key.KeyType;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.PutItemRequest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
@@ -32,11 +40,14 @@ import java.util.stream.IntStream;
 /// @param phase the duration of each of the three main measurements
 /// @param factor the offered load, as a multiple of the measured capacity
 /// @param connections the busy table's connections
+/// @param dynamoDb the endpoint that both tables' requests use; empty for gRPC
 record Overload(
         Duration warmUp,
         Duration phase,
         double factor,
         int connections,
+        Optional<HttpEndpoint> dynamoDb,
+        Preparation split,
         Consumer<String> progress) {
     private static final String KEY = "k";
     private static final int KEYS = 10_000;
@@ -44,6 +55,11 @@ record Overload(
     private static final int SATURATING_PUTS = 1024;
     private static final int QUIET_PER_SECOND = 200;
     private static final int QUIET_IN_FLIGHT_MAX = 2048;
+
+    /// The splitting of the busy table.
+    interface Preparation {
+        void apply(String table) throws InterruptedException;
+    }
 
     /// @param capacity the busy table's puts per second before the overload
     /// @param alone the quiet table without other load
@@ -67,10 +83,14 @@ record Overload(
                 Connector connector = Connector.toRouters(security.connector())) {
             client.createTable(busy, KeySchema.of(KEY, KeyType.S));
             client.createTable(quiet, KeySchema.of(KEY, KeyType.S));
-            try (Flood flood = new Flood(routers, connector, connections, puts(busy));
+            split.apply(busy);
+            try (Flood flood = flood(routers, connector, busy);
+                    DynamoDbHttpStore http = dynamoDb.map(DynamoDbHttpStore::connect).orElse(null);
                     OpenLoop load =
                             OpenLoop.start(
-                                    random -> readOrWrite(client, quiet, random),
+                                    http == null
+                                            ? random -> readOrWrite(client, quiet, random)
+                                            : random -> readOrWrite(http, quiet, random),
                                     QUIET_PER_SECOND,
                                     QUIET_IN_FLIGHT_MAX,
                                     new SplittableRandom())) {
@@ -80,6 +100,17 @@ record Overload(
                 client.deleteTable(quiet);
             }
         }
+    }
+
+    private Flood flood(List<String> routers, Connector connector, String table) {
+        if (dynamoDb.isEmpty()) {
+            return new GrpcFlood(routers, connector, connections, puts(table));
+        }
+        RandomGenerator random = new SplittableRandom();
+        return new HttpFlood(
+                DynamoDbHttpStore.connect(dynamoDb.get()),
+                connections,
+                IntStream.range(0, KEYS).mapToObj(key -> putJson(table, key, random)).toList());
     }
 
     private Figures measure(Flood flood, OpenLoop quiet)
@@ -122,6 +153,33 @@ record Overload(
         } else {
             client.get(GetItem.from(table, key(key)).strong());
         }
+    }
+
+    private static void readOrWrite(DynamoDbHttpStore http, String table, RandomGenerator random)
+            throws IOException {
+        int key = random.nextInt(KEYS);
+        String get =
+                """
+                {"TableName":"%s","Key":{"k":{"S":"key-%d"}},"ConsistentRead":true}
+                """
+                        .formatted(table, key);
+        CompletableFuture<String> error =
+                random.nextBoolean()
+                        ? http.post("PutItem", putJson(table, key, random))
+                        : http.post("GetItem", get.getBytes(StandardCharsets.UTF_8));
+        if (!error.join().isEmpty()) {
+            throw new IOException(error.join());
+        }
+    }
+
+    private static byte[] putJson(String table, int key, RandomGenerator random) {
+        byte[] value = new byte[VALUE_BYTES];
+        random.nextBytes(value);
+        return """
+        {"TableName":"%s","Item":{"k":{"S":"key-%d"},"v":{"B":"%s"}}}
+        """
+                .formatted(table, key, Base64.getEncoder().encodeToString(value))
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private static List<PutItemRequest> puts(String table) {

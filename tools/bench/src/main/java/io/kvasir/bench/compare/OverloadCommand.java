@@ -1,7 +1,9 @@
 package io.kvasir.bench.compare;
 
 import io.kvasir.bench.servers.KvasirServers;
+import io.kvasir.bench.servers.Partitions;
 import io.kvasir.bench.servers.Variant;
+import io.kvasir.bench.store.HttpEndpoint;
 import io.kvasir.cli.option.ClientSecurity;
 import io.kvasir.cli.option.TlsOptions;
 import io.kvasir.cli.terminal.Screen;
@@ -13,8 +15,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,14 +30,17 @@ import picocli.CommandLine.Option;
             "Measures a quiet table's latency alone and while another table is offered"
                     + " many times the cluster's capacity, then the recovery.",
             "Without --endpoint it starts three control planes, three nodes and a router on"
-                    + " loopback, with both tables in one partition."
+                    + " loopback, with production settings, and calls the DynamoDB endpoint."
         },
         mixinStandardHelpOptions = true)
 public final class OverloadCommand implements Callable<Integer> {
     private static final double PERCENTILE = 99;
     private static final int SECONDS_MAX = 3600;
     private static final int FACTOR_MAX = 100;
-    private static final int CONNECTIONS_MAX = 256;
+    private static final int CONNECTIONS_MAX = 8192;
+    private static final int GRPC_CONNECTIONS = 4;
+    private static final int HTTP_CONNECTIONS = 1024;
+    private static final int PARTITIONS_MAX = 1024;
 
     private final Screen screen;
 
@@ -41,7 +48,7 @@ public final class OverloadCommand implements Callable<Integer> {
             names = "--endpoint",
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "Routers of a running cluster to overload.")
+            description = "Routers of a running cluster to overload through gRPC.")
     private List<String> endpoints = List.of();
 
     @Mixin private TlsOptions tls = new TlsOptions();
@@ -70,9 +77,25 @@ public final class OverloadCommand implements Callable<Integer> {
     @Option(
             names = "--connections",
             paramLabel = "N",
-            defaultValue = "4",
-            description = "Connections that carry the offered load (default: 4).")
-    private int connections;
+            description =
+                    "Connections that carry the offered load (default: 1024, or 4 with gRPC).")
+    private @Nullable Integer connections;
+
+    @Option(names = "--grpc", description = "Call the new cluster through gRPC.")
+    private boolean grpc;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Partitions of the busy table in the new cluster (default: 1).")
+    private int partitions;
+
+    @Option(
+            names = "--router-setting",
+            paramLabel = "KEY=VALUE",
+            description = "A setting of the new cluster's router.")
+    private Map<String, String> routerSettings = new LinkedHashMap<>();
 
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
@@ -88,16 +111,10 @@ public final class OverloadCommand implements Callable<Integer> {
         require("seconds", seconds, SECONDS_MAX);
         require("warm-up", warmUp, SECONDS_MAX);
         require("factor", factor, FACTOR_MAX);
-        require("connections", connections, CONNECTIONS_MAX);
-        Overload overload =
-                new Overload(
-                        Duration.ofSeconds(warmUp),
-                        Duration.ofSeconds(seconds),
-                        factor,
-                        connections,
-                        screen.err()::println);
+        require("connections", connections == null ? 1 : connections, CONNECTIONS_MAX);
+        require("partitions", partitions, PARTITIONS_MAX);
         if (!endpoints.isEmpty()) {
-            show(overload.run(endpoints, tls.or(System.getenv())));
+            show(overload(Optional.empty(), _ -> {}).run(endpoints, tls.or(System.getenv())));
             return 0;
         }
         if (tls.given().usesTls()) {
@@ -105,16 +122,33 @@ public final class OverloadCommand implements Callable<Integer> {
         }
         Path place = directory.path("kvasir-overload");
         KvasirServers servers =
-                new KvasirServers(place, new LoopbackPorts(new SecureRandom()), Variant.PLAIN);
+                new KvasirServers(
+                        place, new LoopbackPorts(new SecureRandom()), Variant.PLAIN.inProduction());
         directory.during(
                 place,
                 servers::stop,
                 servers::checkRunning,
                 () -> {
-                    servers.start(Map.of("initial-partitions", "1"));
+                    servers.start(Map.of("initial-partitions", "1"), routerSettings);
+                    Overload overload =
+                            overload(
+                                    grpc ? Optional.empty() : Optional.of(servers.dynamoDb()),
+                                    table -> Partitions.split(servers, table, partitions));
                     show(overload.run(servers.routers(), ClientSecurity.NONE));
                 });
         return 0;
+    }
+
+    private Overload overload(Optional<HttpEndpoint> dynamoDb, Overload.Preparation split) {
+        int usual = dynamoDb.isPresent() ? HTTP_CONNECTIONS : GRPC_CONNECTIONS;
+        return new Overload(
+                Duration.ofSeconds(warmUp),
+                Duration.ofSeconds(seconds),
+                factor,
+                connections == null ? usual : connections,
+                dynamoDb,
+                split,
+                screen.err()::println);
     }
 
     static void require(String option, int value, int max) {
@@ -140,6 +174,7 @@ public final class OverloadCommand implements Callable<Integer> {
         named.put("goodput_per_second", figures.flood().succeeded());
         named.put("throttled_per_second", figures.flood().throttled());
         named.put("failed_per_second", figures.flood().failed());
+        named.put("admitted_p99_ms", figures.flood().others().percentileMillis(PERCENTILE));
         named.put("capacity_after_per_second", figures.capacityAfter());
         named.put("quiet_p99_alone_ms", alone);
         named.put("quiet_p99_overload_ms", beside);

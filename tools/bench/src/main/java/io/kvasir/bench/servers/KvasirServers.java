@@ -52,6 +52,10 @@ public final class KvasirServers {
 
     /// @param controlSettings further settings of the control planes
     public void start(Map<String, String> controlSettings) {
+        start(controlSettings, Map.of());
+    }
+
+    public void start(Map<String, String> controlSettings, Map<String, String> routerSettings) {
         if (cluster == null) {
             cluster = LocalCluster.create(directory, LocalLayout.of(SERVERS, SERVERS, 1), ports);
             for (ServerProcess control : cluster.servers(Role.CONTROL_PLANE)) {
@@ -66,6 +70,7 @@ public final class KvasirServers {
                 }
                 variant.nodeSettings().forEach(node::change);
             }
+            cluster.servers(Role.ROUTER).forEach(router -> routerSettings.forEach(router::change));
             for (ServerProcess server : cluster.servers()) {
                 server.launchWith(
                         server.launch()
@@ -139,7 +144,7 @@ public final class KvasirServers {
                         .certificate(files.certificate(), files.key());
     }
 
-    HttpEndpoint dynamoDb() {
+    public HttpEndpoint dynamoDb() {
         String address = running().servers(Role.ROUTER).getFirst().dynamoDb().getAuthority();
         if (routerFiles == null) {
             return new HttpEndpoint(address, Optional.empty());

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// The partitions that hold one table.
-final class Partitions {
+public final class Partitions {
     private static final long POLL_MILLIS = 200;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -35,7 +35,7 @@ final class Partitions {
 
     /// Halves the widest hash ranges until there are enough, so that every run has the same
     /// partitions. Returns when all have leaders.
-    static void split(KvasirServers servers, String table, int wanted) throws InterruptedException {
+    public static void split(KvasirServers servers, String table, int wanted) throws InterruptedException {
         try (KvasirClient client = servers.clientFor(servers.routers()).build()) {
             new Partitions(client, table).split(wanted);
         }

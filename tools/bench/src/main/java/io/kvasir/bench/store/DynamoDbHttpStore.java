@@ -164,6 +164,16 @@ public final class DynamoDbHttpStore implements Store {
     }
 
     private CompletableFuture<?> send(String operation, String body) {
+        return post(operation, body.getBytes(StandardCharsets.ISO_8859_1))
+                .thenAccept(error -> {
+                    if (!error.isEmpty()) {
+                        throw new CompletionException(new IOException(error));
+                    }
+                });
+    }
+
+    /// @return completes with the status and body of an error response; empty on success
+    public CompletableFuture<String> post(String operation, byte[] body) {
         Map<String, String> headers =
                 Map.of(
                         "x-amz-target",
@@ -174,13 +184,13 @@ public final class DynamoDbHttpStore implements Store {
                         UNSIGNED,
                         "content-type",
                         "application/x-amz-json-1.0");
-        return posts.post(headers, body.getBytes(StandardCharsets.ISO_8859_1))
-                .thenAccept(reply -> {
-                    if (reply.status() != 200) {
-                        String text = new String(reply.body().array(), StandardCharsets.UTF_8);
-                        throw new CompletionException(new IOException(reply.status() + " " + text));
-                    }
-                });
+        return posts.post(headers, body)
+                .thenApply(reply ->
+                        reply.status() == 200
+                                ? ""
+                                : reply.status()
+                                        + " "
+                                        + new String(reply.body().array(), StandardCharsets.UTF_8));
     }
 
     @Override
