@@ -63,11 +63,12 @@ public final class FaultDriver {
             ClusterWatch watch,
             List<FaultKind> wanted,
             Seed seed,
+            OverloadFault overload,
             Consumer<String> log) {
         this.cluster = cluster;
         this.watch = watch;
         this.random = seed.random("faults");
-        this.maker = new FaultFactory(cluster, watch, random, this::awaitWhole);
+        this.maker = new FaultFactory(cluster, watch, random, this::awaitWhole, overload);
         this.log = log;
         List<FaultKind> possible = new ArrayList<>();
         for (FaultKind kind : wanted) {

@@ -20,13 +20,16 @@ final class FaultFactory {
     private final MachineFaults machine;
     private final OperatorFaults operator;
     private final ZoneFaults zones;
+    private final OverloadFault overload;
     private final Optional<NetworkFaults> network;
 
     FaultFactory(
             DisposableCluster cluster,
             ClusterWatch watch,
             RandomGenerator random,
-            Healing healing) {
+            Healing healing,
+            OverloadFault overload) {
+        this.overload = overload;
         this.cluster = cluster;
         this.aim = new TargetSelector(cluster, watch, random);
         this.processes = new ProcessFaults(cluster, healing, aim, random);
@@ -134,6 +137,7 @@ final class FaultFactory {
             case POWER_CUT -> machine.powerCut(disks(), List.of(aim.node()));
             case POWER_CUT_ALL -> machine.powerCut(disks(), cluster.nodes());
             case ARCHIVE_OUTAGE -> machine.archiveOutage(cluster.archive());
+            case OVERLOAD -> overload.make();
             case ZONE_LOST -> zones.lost();
             case ZONE_ISOLATED -> zones.isolated();
             default -> throw new IllegalArgumentException(kind + " has its own sequence");

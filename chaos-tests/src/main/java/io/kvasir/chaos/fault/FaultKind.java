@@ -73,6 +73,9 @@ public enum FaultKind {
     TIMED_KILL(Needs.NOTHING, "a leader is down for 15 s; service must resume within 10 s"),
     TIMED_PAUSE(Needs.NOTHING, "the same with SIGSTOP and SIGCONT"),
     TIMED_FOLLOWER_CUT(Needs.NETWORK, "the same with the link from a leader to one follower"),
+    OVERLOAD(
+            Needs.NOTHING,
+            "a table is flooded for 15 s; no write may be lost and no leader change"),
     REGION_CUT(Needs.REGIONS, "links between regions are cut, in one direction or both"),
     REGION_SLOW(Needs.REGIONS, "links between regions are delayed by up to 3 s"),
     REPLICA_LEAVE_ONE(Needs.REGIONS, "a replica of a global table is removed during a cut"),
@@ -145,7 +148,10 @@ public enum FaultKind {
     /// Whether the fault hits a healthy cluster alone, and outlasts the time allowed for failover.
     /// That time needs an otherwise idle machine, so `all` omits these faults.
     public boolean isTimed() {
-        return this == TIMED_KILL || this == TIMED_PAUSE || this == TIMED_FOLLOWER_CUT;
+        return this == TIMED_KILL
+                || this == TIMED_PAUSE
+                || this == TIMED_FOLLOWER_CUT
+                || this == OVERLOAD;
     }
 
     /// Whether the fault adds or removes replicas of a global table.
@@ -169,6 +175,7 @@ public enum FaultKind {
                     DRAIN,
                     DRAIN_OUT,
                     ARCHIVE_OUTAGE,
+                    OVERLOAD,
                     REGION_CUT,
                     REGION_SLOW ->
                     0;

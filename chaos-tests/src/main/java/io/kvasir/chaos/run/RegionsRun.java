@@ -7,6 +7,7 @@ import io.kvasir.chaos.fault.FaultDriver;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.fault.LinkFaults;
+import io.kvasir.chaos.fault.OverloadFault;
 import io.kvasir.chaos.judge.Checkers;
 import io.kvasir.chaos.judge.LastWriterWins;
 import io.kvasir.chaos.judge.Verdicts;
@@ -101,6 +102,7 @@ final class RegionsRun {
                         watch,
                         kinds,
                         options.seed().fork(name),
+                        new OverloadFault(cluster.endpoints(), connections, watch, recorder),
                         line -> log.accept(name + " " + line));
         regions.add(new Region(name, cluster, core, watch, driver));
         VerifyRun.requireHealthy(watch);

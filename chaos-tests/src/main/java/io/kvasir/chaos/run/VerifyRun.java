@@ -6,6 +6,7 @@ import io.kvasir.chaos.cluster.ReplicaSnapshots;
 import io.kvasir.chaos.fault.FaultDriver;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
+import io.kvasir.chaos.fault.OverloadFault;
 import io.kvasir.chaos.fault.TlsRollout;
 import io.kvasir.chaos.fault.Upgrade;
 import io.kvasir.chaos.judge.Checkers;
@@ -149,7 +150,14 @@ public final class VerifyRun {
             this.cluster = cluster;
             this.driver =
                     cluster.map(own ->
-                            new FaultDriver(own, watch, options.faults(), options.seed(), log));
+                            new FaultDriver(
+                                    own,
+                                    watch,
+                                    options.faults(),
+                                    options.seed(),
+                                    new OverloadFault(
+                                            own.endpoints(), connections, watch, recorder),
+                                    log));
             this.upgrade =
                     options.upgradeFrom()
                             .map(from ->

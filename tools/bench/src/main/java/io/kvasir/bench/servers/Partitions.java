@@ -35,7 +35,8 @@ public final class Partitions {
 
     /// Halves the widest hash ranges until there are enough, so that every run has the same
     /// partitions. Returns when all have leaders.
-    public static void split(KvasirServers servers, String table, int wanted) throws InterruptedException {
+    public static void split(KvasirServers servers, String table, int wanted)
+            throws InterruptedException {
         try (KvasirClient client = servers.clientFor(servers.routers()).build()) {
             new Partitions(client, table).split(wanted);
         }
