@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +49,38 @@ final class CompilerOptionsIT {
                 .containsExactly(collector);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "node --memory 16GB, '', -Xmx4096m",
+        "node --set memory=4096mb, '', -Xmx1024m",
+        "node --memory=1GB, '', -Xmx512m",
+        "node --config settings.yaml, '', -Xmx8192m",
+        "node --config=settings.yaml --memory=8GB, '', -Xmx2048m",
+        "node --memory=16GB, -Xmx3g, -Xmx3g",
+        "node --memory=16GB, -XX:MaxRAMPercentage=50, ''",
+        "router --memory=16GB, '', ''"
+    })
+    void derivesANodesHeapFromItsMemory(String command, String options, String heap)
+            throws Exception {
+        Files.writeString(home.resolve("settings.yaml"), "id: a\nmemory: '64GB' # all of it\n");
+
+        List<String> arguments = arguments(command, options, 2, "exit 1");
+
+        assertThat(arguments.stream().filter(each -> each.startsWith("-Xmx")))
+                .containsExactlyElementsOf(heap.isEmpty() ? List.of() : List.of(heap));
+    }
+
+    @Test
+    void nodeThatMayShareItsContainerTakesAQuarterOfTheLimit() throws Exception {
+        assertThat(
+                        arguments(
+                                "node",
+                                "",
+                                2,
+                                "case $1 in *memory*) echo 2147483648;; *) exit 1;; esac"))
+                .contains("-Dkvasir.memory-default=536870912", "-Xmx512m");
+    }
+
     private List<String> arguments(String command, String options, int processors, String cpuLimit)
             throws Exception {
         Path script =
@@ -61,7 +94,8 @@ final class CompilerOptionsIT {
         program(bin.resolve("nproc"), "echo " + processors);
         program(bin.resolve("cat"), cpuLimit);
         ProcessBuilder builder =
-                new ProcessBuilder("bash", script.toString(), command).redirectErrorStream(true);
+                new ProcessBuilder("bash", script.toString()).redirectErrorStream(true);
+        builder.directory(home.toFile()).command().addAll(List.of(command.split(" ", -1)));
         builder.environment().put("PATH", bin + ":" + System.getenv("PATH"));
 
         builder.environment().put("KVASIR_JAVA_OPTS", options);
