@@ -9,6 +9,7 @@ import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.settings.Settings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Unmatched;
 /// environment and flags, in increasing precedence; each is printed with its source.
 abstract class ServerCommand<C> implements Callable<Integer> {
     private static final String FLAG = "--";
+    private static final Duration WARM_UP_MAX = Duration.ofMinutes(5);
 
     private final Screen screen;
     private final Server<C> server;
@@ -57,6 +59,10 @@ abstract class ServerCommand<C> implements Callable<Integer> {
         overrides.putAll(parsed(flags));
         Settings settings = Settings.load(Optional.ofNullable(file), System.getenv(), overrides);
         C config = server.parse().apply(settings);
+        Duration warmUp =
+                server.equals(Server.CONTROL_PLANE)
+                        ? Duration.ZERO
+                        : settings.duration("warm-up", Duration.ZERO, Duration.ZERO, WARM_UP_MAX);
         settings.rejectUnknown();
         TextTable table = new TextTable(List.of("setting", "value", "source"));
         settings.described()
@@ -73,6 +79,9 @@ abstract class ServerCommand<C> implements Callable<Integer> {
                                                 + "): it can lose data and return wrong results"));
         if (!showOnly) {
             LibraryLogs.join();
+            if (warmUp.isPositive()) {
+                WarmUp.run(warmUp, Path.of(System.getProperty("java.io.tmpdir")));
+            }
             ProcessRecord.addSettings(server.name(), settings);
             ProcessEnd.watchThreads();
             UntilStopped.run(
