@@ -1,14 +1,20 @@
 package io.kvasir.router.limit;
 
+import io.grpc.Context;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.model.table.TableName;
 import io.kvasir.routing.request.DataRequest;
+import io.kvasir.routing.rpc.Trampoline;
+import io.kvasir.runtime.trace.Trace;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -20,13 +26,21 @@ import org.jspecify.annotations.Nullable;
 /// below a target (decision 48).
 ///
 /// A table has no limit until even its fastest requests are late for two intervals in a row. That
-/// shows a standing queue, wherever it is; a burst or a stalled partition does not. Thread-safe.
+/// shows a standing queue, wherever it is; a burst or a stalled partition does not. Requests above
+/// the limit wait here, where they delay no other table, and further ones are throttled.
+/// Thread-safe.
 public final class DelayLimit {
     /// A table with no more requests in flight is never throttled.
     static final int IN_FLIGHT_MIN = 64;
 
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /// The requests that may wait, as a multiple of the limit. Waiting costs no CPU time, whereas a
+    /// throttle and its retry cost almost as much as a write.
+    private static final int WAITING_PER_SLOT = 2;
+
+    private static final CompletableFuture<Boolean> ADMITTED =
+            CompletableFuture.completedFuture(true);
     private static final int UNLIMITED = Integer.MAX_VALUE;
 
     /// Clients choose table names, so idle lanes are dropped above this count.
@@ -48,27 +62,33 @@ public final class DelayLimit {
         this.throttledNanos = nanos.getAsLong() - INTERVAL_NANOS;
     }
 
-    /// Starts a request if each of its tables may have one more in flight.
+    /// Starts a request once each of its tables may have one more in flight.
     <T> CompletableFuture<T> admit(DataRequest<T> request, Supplier<CompletableFuture<T>> start) {
         if (target.isZero()) {
             return start.get();
         }
-        long begun = nanos.getAsLong();
-        List<Lane> entered = new ArrayList<>(1);
-        for (TableName table : request.tables()) {
-            Lane lane = lane(new Key(table.value(), request.isWrite()));
-            RequestFailedException throttled = lane.enter(begun);
-            if (throttled != null) {
-                entered.forEach(each -> each.leave(begun, begun, false));
-                return RequestLimit.failed(throttled);
-            }
-            entered.add(lane);
+        List<TableName> tables = request.tables();
+        if (tables.size() > 1) {
+            // One order for all requests, or they could wait for each other.
+            tables = tables.stream().sorted(Comparator.comparing(TableName::value)).toList();
         }
-        return CompletableFuture.completedFuture(request)
-                .thenCompose(_ -> start.get())
-                .whenComplete((_, failure) -> {
-                    long now = nanos.getAsLong();
-                    entered.forEach(each -> each.leave(begun, now, failure == null));
+        return admit(tables, request.isWrite(), start);
+    }
+
+    private <T> CompletableFuture<T> admit(
+            List<TableName> tables, boolean isWrite, Supplier<CompletableFuture<T>> start) {
+        if (tables.isEmpty()) {
+            return start.get();
+        }
+        Lane lane = lane(new Key(tables.getFirst().value(), isWrite));
+        return lane.enter(nanos.getAsLong())
+                .thenCompose(_ -> {
+                    long begun = nanos.getAsLong();
+                    return ADMITTED.thenCompose(
+                                    _ -> admit(tables.subList(1, tables.size()), isWrite, start))
+                            .whenComplete((_, failure) ->
+                                    lane.leave(begun, nanos.getAsLong(), failure == null)
+                                            .forEach(Trampoline::run));
                 });
     }
 
@@ -106,6 +126,7 @@ public final class DelayLimit {
     /// The reads or the writes of one table.
     private final class Lane {
         private final Key key;
+        private final Queue<Runnable> waiting = new ArrayDeque<>();
         private volatile int inFlight;
 
         /// The peak of the last interval if that was late, and otherwise 0.
@@ -126,28 +147,40 @@ public final class DelayLimit {
         private long begunNanos = loweredNanos;
         private long fastestNanos = Long.MAX_VALUE;
         private int peak;
+        private boolean isBinding;
         private @Nullable RequestFailedException throttled;
 
         Lane(Key key) {
             this.key = key;
         }
 
-        /// @return null if the request is admitted, and `leave` must follow
-        synchronized @Nullable RequestFailedException enter(long now) {
+        /// @return completes when the request may start, and `leave` must follow
+        synchronized CompletableFuture<Boolean> enter(long now) {
             if (inFlight == 0 && now - leftNanos >= INTERVAL_NANOS) {
                 limit = UNLIMITED;
                 lateIntervals = 0;
             }
-            RequestFailedException rejection = throttle(now);
-            if (rejection == null) {
-                inFlight = inFlight + 1;
-                peak = Math.max(peak, inFlight);
+            if (inFlight < limit) {
+                occupy();
+                return ADMITTED;
             }
-            return rejection;
+            isBinding = true;
+            RequestFailedException rejection = throttle(now);
+            if (rejection != null) {
+                return RequestLimit.failed(rejection);
+            }
+            CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+            waiting.add(Context.current().wrap(Trace.continued(() -> admitted.complete(true))));
+            return admitted;
+        }
+
+        private void occupy() {
+            inFlight = inFlight + 1;
+            peak = Math.max(peak, inFlight);
         }
 
         synchronized @Nullable RequestFailedException throttle(long now) {
-            if (inFlight < limit) {
+            if (waiting.size() < (long) WAITING_PER_SLOT * limit) {
                 return null;
             }
             throttledNanos = now;
@@ -157,7 +190,8 @@ public final class DelayLimit {
             return throttled;
         }
 
-        synchronized void leave(long begun, long now, boolean succeeded) {
+        /// @return the tasks that start waiting requests
+        synchronized List<Runnable> leave(long begun, long now, boolean succeeded) {
             inFlight = inFlight - 1;
             leftNanos = now;
             if (succeeded && begun - loweredNanos >= 0) {
@@ -168,11 +202,18 @@ public final class DelayLimit {
                 begunNanos = now;
                 fastestNanos = Long.MAX_VALUE;
                 peak = inFlight;
+                isBinding = !waiting.isEmpty();
                 throttled = null;
             }
             if (inFlight == 0 && limit == UNLIMITED) {
                 lateIntervals = 0;
             }
+            List<Runnable> next = new ArrayList<>(0);
+            while (inFlight < limit && !waiting.isEmpty()) {
+                occupy();
+                next.add(waiting.remove());
+            }
+            return next;
         }
 
         private void adapt(long now) {
@@ -180,7 +221,7 @@ public final class DelayLimit {
             delayedPeak = fastestNanos > lateNanos ? peak : 0;
             if (fastestNanos <= lateNanos) {
                 lateIntervals = 0;
-                limit = (int) Math.min(UNLIMITED, throttled == null ? 2L * limit : limit * 9L / 8);
+                limit = (int) Math.min(UNLIMITED, isBinding ? limit * 9L / 8 : 2L * limit);
             } else if (peak <= IN_FLIGHT_MIN) {
                 // So few requests form no queue. The table has become slower, as on a slow disk.
                 lateNanos += (fastestNanos - lateNanos) / 4 + target.toNanos() / 16;

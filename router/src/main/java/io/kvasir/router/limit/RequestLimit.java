@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// flight, and applies the [DelayLimit].
 public final class RequestLimit {
     static final Duration RETRY_AFTER = Duration.ofMillis(50);
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final int max;
     private final Reserve<TableName> reserve;
@@ -85,15 +86,14 @@ public final class RequestLimit {
         return throttled;
     }
 
-    /// Completes after the time that a throttled caller should wait, or at once if slots are
-    /// scarce. A client with one request per connection then cannot send throttled requests in a
-    /// tight loop.
+    /// Completes when a throttle should be sent: after a pause, or at once if slots are scarce. A
+    /// client with one request per connection then cannot send throttled requests in a tight loop.
     public CompletableFuture<Boolean> pause() {
         if (inFlight.get() > max / 2) {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Boolean> paused = new CompletableFuture<>();
-        timer.after(RETRY_AFTER.toNanos(), () -> paused.complete(true));
+        timer.after(PAUSE.toNanos(), () -> paused.complete(true));
         return paused;
     }
 

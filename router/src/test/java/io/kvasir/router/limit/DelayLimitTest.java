@@ -11,12 +11,15 @@ import io.kvasir.routing.request.WriteReply;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,7 +78,8 @@ class DelayLimitTest {
         measure(10_000);
 
         assertThat(busy.done + other.done).isGreaterThan(10_000 * CAPACITY * 95 / 100);
-        assertThat(busy.slowestMs).isLessThan(40);
+        assertThat(busy.slowestMs).isLessThan(100);
+        assertThat(other.slowestMs).isLessThan(40);
         assertThat(other.throttled).isZero();
     }
 
@@ -142,6 +146,28 @@ class DelayLimitTest {
         Throttling throttling = limit.throttleWrite("Busy").failure().throttling().orElseThrow();
         assertThat(throttling.table()).isEqualTo("Busy");
         assertThat(throttling.limit()).isBetween((long) DelayLimit.IN_FLIGHT_MIN, 400L);
+    }
+
+    @Test
+    void startsWaitingRequestsThatFailAtOnceWithoutRecursion() {
+        busy.perMs = 2 * CAPACITY;
+        run(2_000);
+        busy.perMs = 0;
+        run(10);
+        List<Integer> depths = new ArrayList<>();
+        Supplier<CompletableFuture<WriteReply>> invalid =
+                () -> {
+                    depths.add(Thread.currentThread().getStackTrace().length);
+                    throw new IllegalArgumentException("invalid");
+                };
+        var replies = Stream.generate(() -> limit.admit(busy.request, invalid)).limit(50).toList();
+        assertThat(replies).noneMatch(CompletableFuture::isDone);
+
+        run(200);
+
+        assertThat(replies).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(depths).hasSize(50);
+        assertThat(Collections.max(depths) - Collections.min(depths)).isLessThan(50);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.kvasir.proto.RequestKeyspaces;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.routing.rpc.Timer;
+import io.kvasir.routing.rpc.Trampoline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,17 +1,17 @@
-package io.kvasir.routing.execute.call;
+package io.kvasir.routing.rpc;
 
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /// A thread-local trampoline. Work that is submitted from within other work runs after it, which
 /// bounds the stack depth.
-final class Trampoline {
+public final class Trampoline {
     private static final ThreadLocal<@Nullable ArrayDeque<Runnable>> NEXT = new ThreadLocal<>();
 
     private Trampoline() {}
 
     /// @param work must not throw, or the work that it queued is lost
-    static void run(Runnable work) {
+    public static void run(Runnable work) {
         ArrayDeque<Runnable> before = NEXT.get();
         if (before != null) {
             before.add(work);
