@@ -68,9 +68,12 @@ public final class KvasirServers {
                     node.change("block-cache", Optional.empty());
                     node.change("write-buffer", Optional.empty());
                 }
-                variant.nodeSettings().forEach(node::change);
+                variant.settingsOf(Role.NODE).forEach(node::change);
             }
-            cluster.servers(Role.ROUTER).forEach(router -> routerSettings.forEach(router::change));
+            for (ServerProcess router : cluster.servers(Role.ROUTER)) {
+                variant.settingsOf(Role.ROUTER).forEach(router::change);
+                routerSettings.forEach(router::change);
+            }
             for (ServerProcess server : cluster.servers()) {
                 server.launchWith(
                         server.launch()

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 
 /// The configuration that distinguishes one Kvasir cluster from the others in a run, so that a
@@ -14,7 +15,7 @@ import java.util.SequencedMap;
 ///
 /// @param name the suffix after `@` in its targets' names; empty for the default cluster
 /// @param javaOptions the JVM options of all its servers
-/// @param nodeSettings the settings of its nodes
+/// @param nodeSettings the settings of its nodes, and with the prefix `router.` of its router
 /// @param build the build that all its servers run
 /// @param tls whether all its ports require TLS
 /// @param production whether it omits the memory and CPU savings of a local cluster
@@ -29,6 +30,7 @@ public record Variant(
             new Variant("", List.of(), new LinkedHashMap<>(), Build.present(), false, false);
 
     private static final String BUILD = "build";
+    private static final String ROUTER = "router.";
 
     public Variant {
         if (!name.matches("[A-Za-z0-9-]*")) {
@@ -78,6 +80,16 @@ public record Variant(
         List<String> options = new ArrayList<>(javaOptions);
         options.add(option);
         return new Variant(name, options, nodeSettings, build, tls, production);
+    }
+
+    Map<String, String> settingsOf(Role role) {
+        Map<String, String> own = new LinkedHashMap<>();
+        nodeSettings.forEach((key, value) -> {
+            if (key.startsWith(ROUTER) == (role == Role.ROUTER)) {
+                own.put(role == Role.ROUTER ? key.substring(ROUTER.length()) : key, value);
+            }
+        });
+        return own;
     }
 
     /// Returns the JVM options that follow, and so override, those of a local cluster.
