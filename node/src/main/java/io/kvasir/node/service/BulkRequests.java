@@ -88,19 +88,21 @@ final class BulkRequests {
         return state;
     }
 
+    private record Paced<T>(BackgroundPacer.Task task, T result) {}
+
     /// Reads the store on the disk pool, and pauses. The store changes before the state does, so
     /// the state must catch up before it can show that the read saw no dropped table.
     private <T> CompletableFuture<T> read(
             Target target, Priority priority, Caller caller, Supplier<T> read) {
         Replica replica = target.replica;
-        Supplier<CompletableFuture<T>> paced =
-                () -> pacer.begin(priority).end(DiskReads.of(replica, read));
-        return reads.<CompletableFuture<T>>run(
+        Supplier<Paced<T>> paced =
+                () -> new Paced<>(pacer.begin(priority), DiskReads.of(replica, read));
+        return reads.<Paced<T>>run(
                         target.table().value(),
                         DiskReads.PAGE,
                         caller,
                         tier -> tier == Tier.CACHE ? Optional.empty() : Optional.of(paced.get()))
-                .thenCompose(paused -> paused)
+                .thenCompose(done -> done.task.end(done.result))
                 .thenCompose(result ->
                         replica.applies(replica.visibleIndex(), caller.timeLeftNanos())
                                 .thenApplyAsync(
