@@ -27,7 +27,9 @@ import org.rocksdb.WriteBufferManager;
 
 /// The configuration of the node's RocksDB, with the native objects that all column families share.
 /// Prefix filters are not used: they save a query only 10%, and each scan would have to declare
-/// whether it stays within an item collection.
+/// whether it stays within an item collection. Nor are blob files: for values of 16 KB they halve
+/// the bytes written, but save no CPU time, slow scans by half, and are invisible to size estimates
+/// by range.
 final class RocksOptions implements AutoCloseable {
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final long BLOCK_BYTES = 8 * 1024;
