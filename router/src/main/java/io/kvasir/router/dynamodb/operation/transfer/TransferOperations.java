@@ -201,6 +201,9 @@ public final class TransferOperations {
     private ExportRequest exportRequest(Structure request) {
         require(!"ION".equals(request.text("ExportFormat")), NO_ION);
         require(
+                !request.has("FilterSpecification"),
+                "FilterSpecification is not supported; an export holds the whole table");
+        require(
                 !"KMS".equals(request.text("S3SseAlgorithm")) && !request.has("S3SseKmsKeyId"),
                 "S3SseAlgorithm KMS and S3SseKmsKeyId are not supported; set the bucket's default encryption instead");
         String table = Core.name(request.text("TableArn", "")).value();

@@ -58,7 +58,8 @@ final class TransferShapes {
                     .with("S3SseKmsKeyId", text().lengths(1, 2048))
                     .with("ExportFormat", oneOf("DYNAMODB_JSON", "ION"))
                     .with("ExportType", oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT"))
-                    .with("IncrementalExportSpecification", INCREMENT);
+                    .with("IncrementalExportSpecification", INCREMENT)
+                    .with("FilterSpecification", structure("FilterSpecification"));
     static final Shape.Structure DESCRIBE_EXPORT =
             structure("DescribeExportInput").require("ExportArn", ARN);
     static final Shape.Structure LIST_EXPORTS =
