@@ -1,5 +1,6 @@
 package io.kvasir.routing;
 
+import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
@@ -14,6 +15,7 @@ import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ManagedCodec;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.internal.v1.CreateManagedRequest;
+import io.kvasir.proto.internal.v1.GetTimeRequest;
 import io.kvasir.proto.internal.v1.ManagedChange;
 import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
 import io.kvasir.proto.v1.CreateTableRequest;
@@ -52,6 +54,19 @@ public final class ManagedTables {
             }
             return Optional.empty();
         }
+    }
+
+    /// Returns the cluster time in milliseconds since 1970, or 0 if the control plane lacks it.
+    public long clusterTimeMs(Deadline deadline) {
+        var request = GetTimeRequest.getDefaultInstance();
+        return DataPlane.await(
+                        core.controlPlane()
+                                .call(
+                                        ManagedTablesGrpc.getGetTimeMethod(),
+                                        request,
+                                        false,
+                                        deadline))
+                .getNowMs();
     }
 
     /// Fails with INVALID_ARGUMENT until all servers support backups and global tables.

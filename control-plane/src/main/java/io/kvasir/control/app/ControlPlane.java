@@ -351,7 +351,7 @@ public final class ControlPlane implements AutoCloseable {
                         InstantSource.system());
         return List.of(
                 tables,
-                tables.managed(),
+                tables.managed(parts.cluster()),
                 new ClusterService(
                         parts.cluster(),
                         parts.gate(),

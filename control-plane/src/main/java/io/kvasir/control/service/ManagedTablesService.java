@@ -1,6 +1,8 @@
 package io.kvasir.control.service;
 
 import io.grpc.stub.StreamObserver;
+import io.kvasir.control.reconcile.ClusterTime;
+import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.ManagedChanges;
@@ -16,6 +18,8 @@ import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ManagedCodec;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.internal.v1.CreateManagedRequest;
+import io.kvasir.proto.internal.v1.GetTimeRequest;
+import io.kvasir.proto.internal.v1.GetTimeResponse;
 import io.kvasir.proto.internal.v1.ManagedChange;
 import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
 import io.kvasir.proto.v1.DescribeTableRequest;
@@ -34,6 +38,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
     private final Supplier<ClusterState> state;
     private final TableWaits waits;
     private final InstantSource clock;
+    private final LiveCluster cluster;
 
     ManagedTablesService(
             TablesService tables,
@@ -42,7 +47,9 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
             LeaderGate gate,
             Supplier<ClusterState> state,
             TableWaits waits,
-            InstantSource clock) {
+            InstantSource clock,
+            LiveCluster cluster) {
+        this.cluster = cluster;
         this.tables = tables;
         this.sizes = sizes;
         this.regions = regions;
@@ -109,6 +116,17 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                                             ErrorCode.TABLE_NOT_FOUND,
                                             "Table not found: " + request.getTable()))
                             .table();
+                });
+    }
+
+    @Override
+    public void getTime(GetTimeRequest request, StreamObserver<GetTimeResponse> reply) {
+        Calls.respond(
+                reply,
+                () -> {
+                    gate.requireLeading();
+                    long now = ClusterTime.of(cluster.snapshot()).map(ClusterTime::ms).orElse(0L);
+                    return GetTimeResponse.newBuilder().setNowMs(now).build();
                 });
     }
 

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.log.CommandLog;
+import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Reply;
@@ -85,8 +86,8 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
     }
 
     /// The internal service for the managed state of the same tables.
-    public BindableService managed() {
-        return new ManagedTablesService(this, sizes, regions, gate, state, waits, clock);
+    public BindableService managed(LiveCluster cluster) {
+        return new ManagedTablesService(this, sizes, regions, gate, state, waits, clock, cluster);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.kvasir.router.app;
 import io.grpc.BindableService;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
+import io.kvasir.jobs.JobClock;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.TableJobStore;
@@ -22,7 +23,6 @@ import io.kvasir.routing.TableAdmin;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.settings.SettingsException;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,10 +47,11 @@ final class JobServices {
             DataPlane data,
             MeterRegistry registry,
             Closing parts) {
-        Jobs jobs = new Jobs(new TableJobStore(core.data(), core.tables()), InstantSource.system());
+        JobClock clock = new JobClock(System::currentTimeMillis, System::nanoTime);
+        Jobs jobs = new Jobs(new TableJobStore(core.data(), core.tables()), clock);
         try {
             archives = parts.add(Archives.parse(config.jobs().archives()));
-            backups = parts.add(new Backups(core, data, archives, jobs));
+            backups = parts.add(new Backups(core, data, archives, jobs, clock));
         } catch (InvalidArgumentException e) {
             throw new SettingsException(String.valueOf(e.getMessage()));
         }

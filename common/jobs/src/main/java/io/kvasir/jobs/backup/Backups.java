@@ -1,7 +1,9 @@
 package io.kvasir.jobs.backup;
 
+import io.grpc.Deadline;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.jobs.JobClock;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.model.error.ErrorCode;
@@ -48,6 +50,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -70,6 +73,7 @@ public final class Backups implements AutoCloseable {
 
     private final RoutingCore core;
     private final DataPlane data;
+    private final JobClock clock;
     private final ManagedTables managed;
     private final BackupContext context;
     private final OnDemandBackups onDemand;
@@ -77,10 +81,13 @@ public final class Backups implements AutoCloseable {
     private final RestoreJob restores;
     private final BackupThreads threads = new BackupThreads();
     private final Semaphore itemRestores = new Semaphore(1, true);
+    private long clockUpdatedNanos;
 
     /// @param data enforces the callers' policies, for [#restoreItems]
+    /// @param clock that of `jobs`, which this object keeps up to date
     /// @throws InvalidArgumentException if an archive's key file is unusable
-    public Backups(RoutingCore core, DataPlane data, Archives archives, Jobs jobs) {
+    public Backups(RoutingCore core, DataPlane data, Archives archives, Jobs jobs, JobClock clock) {
+        this.clock = clock;
         SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
         archives.all().forEach(archive -> stores.put(archive.name(), BackupStore.of(archive)));
         this.core = core;
@@ -88,7 +95,7 @@ public final class Backups implements AutoCloseable {
         this.managed = new ManagedTables(core);
         this.context =
                 new BackupContext(
-                        new ClusterTables(managed),
+                        new ClusterTables(managed, clock),
                         core.bulk(),
                         jobs,
                         stores,
@@ -109,12 +116,22 @@ public final class Backups implements AutoCloseable {
         runner.register(RestoreJob.KIND, READERS_MAX, restores);
         BackupWatcher watcher = new BackupWatcher(context, core::map);
         BackupAges ages = new BackupAges(context, core::map, registry);
+        threads.repeat("read the cluster time", Duration.ofSeconds(1), this::updateClock);
         threads.repeat("start recovery jobs", Duration.ofMillis(200), watcher::wakeJobs);
         threads.repeat("check backup jobs", INTERVAL, watcher::repairJobs);
         threads.repeat("archive the partition map", Duration.ofSeconds(1), watcher::copyMap);
         threads.repeat(
                 "read the progress of recovery", Duration.ofSeconds(3), ages::refreshContinuous);
         threads.repeat("list backups", INTERVAL, ages::refreshOnDemand);
+    }
+
+    /// A slow response fails, because it would set the time back.
+    private void updateClock() {
+        long now = System.nanoTime();
+        if (clock.skewMs().isEmpty() || now - clockUpdatedNanos > INTERVAL.toNanos()) {
+            clock.update(managed.clusterTimeMs(Deadline.after(1, TimeUnit.SECONDS)));
+            clockUpdatedNanos = now;
+        }
     }
 
     public RestorePoints points() {

@@ -1,6 +1,7 @@
 package io.kvasir.jobs.backup;
 
 import io.grpc.Deadline;
+import io.kvasir.jobs.JobClock;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.TableName;
@@ -10,10 +11,11 @@ import io.kvasir.proto.v1.TableState;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.ManagedTables;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /// The source tables of a real cluster.
-record ClusterTables(ManagedTables managed) implements SourceTables {
+record ClusterTables(ManagedTables managed, JobClock clock) implements SourceTables {
     private static final int LOOKUP_SECONDS = 2;
 
     static LiveTable live(io.kvasir.model.table.Table table) {
@@ -78,6 +80,11 @@ record ClusterTables(ManagedTables managed) implements SourceTables {
     @Override
     public void releaseDeleted(Table table, Caller caller) {
         unlessGone(() -> managed.release(ClusterCodec.fromWire(table), caller));
+    }
+
+    @Override
+    public OptionalLong clockSkewMs() {
+        return clock.skewMs();
     }
 
     private static void unlessGone(Runnable change) {

@@ -18,6 +18,7 @@ import io.kvasir.proto.v1.RecoveryWindow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// The job that archives one table continuously. Each run extends the log, continues a base if one
 /// is due, and collects garbage. The job outlives the table, until its last object has expired.
@@ -96,8 +97,7 @@ public final class RecoveryJob implements JobHandler {
             lease.checkpoint(state.build());
         }
         // Before archiving, which a full archive would make fail.
-        if (context.nowMs() - state.getCollectedAtMs() >= GRACE.toMillis()
-                && collectGarbage(archive, state, lease)) {
+        if (isCollectionDue(state) && collectGarbage(archive, state, lease)) {
             return JobResult.DELETED;
         }
         if (live.isEmpty()) {
@@ -110,6 +110,14 @@ public final class RecoveryJob implements JobHandler {
             context.tables().releaseDeleted(live.get().definition(), lease.caller());
         }
         return JobResult.again(state.hasScan() ? Duration.ZERO : context.interval());
+    }
+
+    /// Only the cluster time decides what has expired. Any clock can decide when to look.
+    private boolean isCollectionDue(RecoveryJobState.Builder state) {
+        OptionalLong skewMs = context.tables().clockSkewMs();
+        return skewMs.isPresent()
+                && Math.abs(context.nowMs() + skewMs.getAsLong() - state.getCollectedAtMs())
+                        >= GRACE.toMillis();
     }
 
     private void archive(
@@ -196,7 +204,8 @@ public final class RecoveryJob implements JobHandler {
         RecoveryStatus known = state.getStatus();
         long nowMs = context.nowMs();
         // Recorded first, so that a collection that keeps failing does not stop archiving.
-        lease.checkpoint(state.setCollectedAtMs(nowMs).build());
+        lease.checkpoint(
+                state.setCollectedAtMs(nowMs + context.tables().clockSkewMs().orElse(0)).build());
         Optional<LiveTable> live =
                 context.tables()
                         .describe(known.getTable(), lease.caller())

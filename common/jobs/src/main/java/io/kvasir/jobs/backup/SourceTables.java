@@ -3,6 +3,7 @@ package io.kvasir.jobs.backup;
 import io.kvasir.proto.v1.Table;
 import io.kvasir.routing.Caller;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// The control plane calls of the jobs that write archives. They block, and are safe to repeat.
 public interface SourceTables {
@@ -19,4 +20,9 @@ public interface SourceTables {
 
     /// Lets the deletion of a table with recovery proceed.
     void releaseDeleted(Table table, Caller caller);
+
+    /// How far this router's clock is ahead of the cluster time; empty while that is unknown.
+    default OptionalLong clockSkewMs() {
+        return OptionalLong.of(0);
+    }
 }
