@@ -106,6 +106,17 @@ public final class BackupStore {
         }
     }
 
+    /// Like `list`, for only the first names.
+    List<String> listFirst(String directory, int limit) {
+        try {
+            return store.firstKeys(directory, limit).stream()
+                    .map(key -> key.substring(directory.length()))
+                    .toList();
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
     void delete(String name) {
         try {
             store.delete(name);

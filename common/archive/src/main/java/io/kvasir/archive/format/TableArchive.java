@@ -28,6 +28,18 @@ public final class TableArchive {
     private static final Pattern TWO_NUMBERS = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})");
     private static final int LISTINGS_MAX = 4;
 
+    /// The data objects that one garbage collection deletes. Archiving waits meanwhile.
+    static final int DELETIONS_MAX = 2_000;
+
+    /// The result of a garbage collection.
+    public enum Remains {
+        NOTHING,
+        /// Only objects that are still needed.
+        HISTORY,
+        /// More expired objects than one collection deletes.
+        GARBAGE
+    }
+
     private final BackupStore archive;
     private final String id;
     private final String manifests;
@@ -225,9 +237,7 @@ public final class TableArchive {
 
     /// Deletes what is needed neither for the versions from `horizon` on nor for a pin. Manifests
     /// go first, so an interrupted run leaves no window with missing data.
-    ///
-    /// @return whether nothing is left
-    public boolean collectGarbage(long horizon, long nowMs) {
+    public Remains collectGarbage(long horizon, long nowMs) {
         Timeline timeline = timeline();
         long needed = timeline.neededFrom(Math.min(horizon, lowestPin(nowMs)));
         timeline.bases().stream()
@@ -237,12 +247,18 @@ public final class TableArchive {
         timeline.segments().stream()
                 .filter(segment -> segment.to() < needed)
                 .forEach(segment -> archive.delete(name(segment)));
-        for (Matcher name : numbered(data)) {
-            if (HexFormat.fromHexDigitsToLong(name.group(1)) < needed) {
-                archive.delete(data + name.group());
-            }
+        // Names sort by version.
+        List<String> expired =
+                numbered(archive.listFirst(data, DELETIONS_MAX)).stream()
+                        .filter(name -> HexFormat.fromHexDigitsToLong(name.group(1)) < needed)
+                        .map(name -> data + name.group())
+                        .toList();
+        expired.forEach(archive::delete);
+        // Not all names in the directory need be those of data objects.
+        if (expired.size() > DELETIONS_MAX / 2) {
+            return Remains.GARBAGE;
         }
-        return timeline.end() < needed;
+        return timeline.end() < needed ? Remains.NOTHING : Remains.HISTORY;
     }
 
     /// Removes a table of which nothing is left from the archive's list of tables.
@@ -252,7 +268,7 @@ public final class TableArchive {
 
     private long lowestPin(long nowMs) {
         long lowest = Long.MAX_VALUE;
-        for (Matcher pin : numbered(pins)) {
+        for (Matcher pin : numbered(archive.list(pins))) {
             if (HexFormat.fromHexDigitsToLong(pin.group(2)) < nowMs) {
                 archive.delete(pins + pin.group());
             } else {
@@ -262,10 +278,7 @@ public final class TableArchive {
         return lowest;
     }
 
-    private List<Matcher> numbered(String directory) {
-        return archive.list(directory).stream()
-                .map(TWO_NUMBERS::matcher)
-                .filter(Matcher::matches)
-                .toList();
+    private static List<Matcher> numbered(List<String> names) {
+        return names.stream().map(TWO_NUMBERS::matcher).filter(Matcher::matches).toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.kvasir.archive.store;
 
+import com.google.common.collect.Comparators;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /// An object store with one file per object. It follows no symbolic link below its root.
 public final class DirectoryObjectStore implements ObjectStore {
@@ -104,6 +106,16 @@ public final class DirectoryObjectStore implements ObjectStore {
                 entries.add(new Entry(key, file.size(), file.lastModifiedTime().toInstant()));
                 ObjectKeys.checkListing(prefix, entries.size());
             }
+        }
+    }
+
+    @Override
+    public List<String> firstKeys(String directory, int limit) throws IOException {
+        try (Stream<Path> files = Files.list(resolve(ObjectKeys.checkPrefix(directory)))) {
+            return files.map(file -> directory + file.getFileName())
+                    .collect(Comparators.least(limit, Comparator.<String>naturalOrder()));
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            return List.of();
         }
     }
 

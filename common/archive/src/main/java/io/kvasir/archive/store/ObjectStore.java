@@ -35,6 +35,13 @@ public interface ObjectStore extends AutoCloseable {
     /// The objects whose keys start with a prefix, ordered by key.
     List<Entry> list(String prefix) throws IOException;
 
+    /// The first keys that start with a prefix, in order, however many there are.
+    ///
+    /// @param directory ends in a slash, and has no directories below it
+    default List<String> firstKeys(String directory, int limit) throws IOException {
+        return list(directory).stream().map(Entry::key).limit(limit).toList();
+    }
+
     /// The sorted names, without slashes, of the directories directly below a prefix.
     ///
     /// @param prefix empty, or ending in a slash

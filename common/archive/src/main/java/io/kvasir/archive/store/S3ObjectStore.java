@@ -194,6 +194,24 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     @Override
+    public List<String> firstKeys(String directory, int limit) throws IOException {
+        String prefix = root + ObjectKeys.checkPrefix(directory);
+        return call(
+                "list",
+                directory,
+                () -> {
+                    var pages =
+                            client.listObjectsV2Paginator(
+                                    list -> list.bucket(bucket).prefix(prefix));
+                    return pages.contents().stream()
+                            .map(object -> object.key().substring(root.length()))
+                            .limit(limit)
+                            .sorted()
+                            .toList();
+                });
+    }
+
+    @Override
     public List<String> directories(String prefix) throws IOException {
         String parent = root + ObjectKeys.checkPrefix(prefix);
         List<String> names =

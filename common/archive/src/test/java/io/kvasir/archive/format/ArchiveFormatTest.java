@@ -189,16 +189,31 @@ class ArchiveFormatTest {
                 record("c", 0, "1"));
         table.pin(15, 1000);
 
-        assertThat(table.collectGarbage(28, 999)).isFalse();
+        assertThat(table.collectGarbage(28, 999)).isEqualTo(TableArchive.Remains.HISTORY);
         assertHoldsSample(plain);
 
-        assertThat(table.collectGarbage(28, 1001)).isFalse();
+        assertThat(table.collectGarbage(28, 1001)).isEqualTo(TableArchive.Remains.HISTORY);
         assertThat(table.timeline().windows()).containsExactly(new Timeline.Window(26, 30));
         assertThat(read(table.items(28, KeySelection.ALL))).containsExactly("a=3", "c=1");
         assertThat(problems(plain)).isEmpty();
 
-        assertThat(table.collectGarbage(31, 1001)).isTrue();
+        assertThat(table.collectGarbage(31, 1001)).isEqualTo(TableArchive.Remains.NOTHING);
         assertThat(objects.list("recovery/")).isEmpty();
+    }
+
+    @Test
+    void garbageCollectionContinuesInBoundedSteps() throws IOException {
+        writeSample(plain);
+        int needed = objects.list("").size();
+        for (int i = 0; i < TableArchive.DELETIONS_MAX + 5; i++) {
+            objects.put("recovery/id-1/data/%016x-%016x".formatted(1, i), new byte[0]);
+        }
+
+        assertThat(table.collectGarbage(12, 0)).isEqualTo(TableArchive.Remains.GARBAGE);
+        assertThat(objects.list("")).hasSize(needed + 5);
+        assertThat(table.collectGarbage(12, 0)).isEqualTo(TableArchive.Remains.HISTORY);
+        assertThat(objects.list("")).hasSize(needed);
+        assertHoldsSample(plain);
     }
 
     @Test

@@ -38,6 +38,8 @@ class ObjectStoreTest {
         assertThat(store.list("t/b"))
                 .extracting(ObjectStore.Entry::bytes)
                 .containsExactly(1_000_001L, 0L);
+        assertThat(store.firstKeys("t/b/", 1)).containsExactly("t/b/1");
+        assertThat(store.firstKeys("none/", 1)).isEmpty();
         assertThat(store.directories("t/")).containsExactly("b");
         assertThatThrownBy(() -> store.get("t/b/1", 10)).hasMessageContaining("more than 10 bytes");
         assertThatThrownBy(() -> store.open("u/x"))

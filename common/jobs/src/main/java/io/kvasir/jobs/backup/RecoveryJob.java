@@ -218,13 +218,15 @@ public final class RecoveryJob implements JobHandler {
             // The newest restorable state of a live table never expires.
             long newest = archive.timeline().restorableEnd();
             horizon = newest == 0 ? horizon : Math.min(horizon, newest);
-            archive.collectGarbage(
-                    state.hasScan() ? Math.min(horizon, state.getScan().getFrom()) : horizon,
-                    nowMs);
-            return false;
+            horizon = state.hasScan() ? Math.min(horizon, state.getScan().getFrom()) : horizon;
+        } else {
+            lease.checkpoint(state.clearScan().build());
         }
-        lease.checkpoint(state.clearScan().build());
-        boolean isEmpty = archive.collectGarbage(horizon, nowMs);
+        TableArchive.Remains remains = archive.collectGarbage(horizon, nowMs);
+        if (remains == TableArchive.Remains.GARBAGE) {
+            lease.checkpoint(state.clearCollectedAtMs().build());
+        }
+        boolean isEmpty = live.isEmpty() && remains == TableArchive.Remains.NOTHING;
         if (isEmpty) {
             lease.check();
             archive.unregister(known.getTable());
