@@ -1,5 +1,6 @@
 package io.kvasir.archive.store;
 
+import com.google.common.hash.Hashing;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +9,7 @@ import java.net.URI;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -124,7 +126,17 @@ final class S3ObjectStore implements ObjectStore {
                 key,
                 () ->
                         client.putObject(
-                                put -> put.bucket(bucket).key(root + ObjectKeys.check(key)), body));
+                                put ->
+                                        put.bucket(bucket)
+                                                .key(root + ObjectKeys.check(key))
+                                                .contentMD5(md5(content)),
+                                body));
+    }
+
+    /// Buckets with Object Lock require a checksum, and all compatible stores know this one.
+    @SuppressWarnings("deprecation") // The protocol prescribes MD5.
+    private static String md5(byte[] content) {
+        return Base64.getEncoder().encodeToString(Hashing.md5().hashBytes(content).asBytes());
     }
 
     @Override
