@@ -5,8 +5,10 @@ import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RestoreSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -19,10 +21,12 @@ import java.util.stream.Collectors;
 /// @param sources by table name; each has its time, and a backup ID or a table ID
 /// @param deleted the tables that had been deleted by the time
 /// @param missing the tables that have no source for the time
+/// @param ambiguous the names that several tables have, which may be of different clusters
 record RestorePlan(
         SortedMap<String, RestoreSource> sources,
         SortedSet<String> deleted,
-        SortedSet<String> missing) {
+        SortedSet<String> missing,
+        SortedSet<String> ambiguous) {
     /// Takes each table's newest state that is not after the time: a restorable time, or a backup.
     ///
     /// @param timeMs `Long.MAX_VALUE` for the newest states
@@ -72,7 +76,28 @@ record RestorePlan(
                         .map(RestoreSource::getTable)
                         .collect(Collectors.toCollection(TreeSet::new));
         sources.keySet().removeAll(deleted);
-        return new RestorePlan(sources, deleted, missing);
+        SortedSet<String> ambiguous = ambiguous(recoverable, timeMs);
+        sources.keySet().removeAll(ambiguous);
+        deleted.removeAll(ambiguous);
+        return new RestorePlan(sources, deleted, missing, ambiguous);
+    }
+
+    /// Within one cluster, a table is deleted before another takes its name.
+    private static SortedSet<String> ambiguous(List<RecoveryStatus> recoverable, long timeMs) {
+        Map<String, String> ids = new HashMap<>();
+        SortedSet<String> ambiguous = new TreeSet<>();
+        for (RecoveryStatus each : recoverable) {
+            boolean isCandidate =
+                    !each.getDeleted()
+                            && each.getWindowsList().stream()
+                                    .anyMatch(window -> window.getFromMs() <= timeMs);
+            if (isCandidate
+                    && !ids.computeIfAbsent(each.getTable(), _ -> each.getTableId())
+                            .equals(each.getTableId())) {
+                ambiguous.add(each.getTable());
+            }
+        }
+        return ambiguous;
     }
 
     private static RestoreSource.Builder source(String table, String id, long timeMs) {

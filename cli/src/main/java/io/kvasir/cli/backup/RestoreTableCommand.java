@@ -161,7 +161,17 @@ public final class RestoreTableCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         RestorePlan plan = plan(client.backups(), time);
         Set<String> existing = Set.copyOf(client.listTables());
-        boolean succeeded = !plan.sources().isEmpty();
+        boolean succeeded = !plan.sources().isEmpty() || !plan.ambiguous().isEmpty();
+        for (String each : plan.ambiguous()) {
+            if (!existing.contains(each)) {
+                screen.err()
+                        .println(
+                                "error: "
+                                        + each
+                                        + ": several archived tables have this name, maybe of different clusters; see `kvasir backup list`, and restore one with --table and --table-id");
+                succeeded = false;
+            }
+        }
         long start = System.nanoTime();
         List<Restore> started = new ArrayList<>();
         for (RestoreSource source : plan.sources().values()) {
@@ -218,7 +228,7 @@ public final class RestoreTableCommand implements Callable<Integer> {
                                 "skipped "
                                         + each
                                         + ": no intact backup or restorable time matches"));
-        if (plan.sources().isEmpty()) {
+        if (plan.sources().isEmpty() && plan.ambiguous().isEmpty()) {
             screen.err()
                     .println(
                             "error: the archives hold nothing that matches; see: kvasir backup list");

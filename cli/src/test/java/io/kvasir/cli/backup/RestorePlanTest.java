@@ -49,6 +49,22 @@ class RestorePlanTest {
     }
 
     @Test
+    void doesNotChooseBetweenTablesOfTwoClusters() {
+        RecoveryStatus foreign =
+                recovery("Orders")
+                        .setTableId("other")
+                        .clearWindows()
+                        .addWindows(window(50, 60))
+                        .build();
+        List<RecoveryStatus> both = List.of(RECOVERABLE.getFirst(), foreign);
+
+        RestorePlan plan = RestorePlan.of(List.of(), both, Long.MAX_VALUE);
+        assertThat(plan.ambiguous()).containsExactly("Orders");
+        assertThat(plan.sources()).isEmpty();
+        assertThat(RestorePlan.of(List.of(), both, 40).sources()).containsOnlyKeys("Orders");
+    }
+
+    @Test
     void takesNothingAfterTheTime() {
         RestorePlan plan = RestorePlan.of(BACKUPS, RECOVERABLE, 15);
         assertThat(plan.sources()).containsOnlyKeys("Orders", "Dropped");

@@ -44,6 +44,11 @@ public final class RecoveryJob implements JobHandler {
         return table.id() + "/" + table.archive();
     }
 
+    /// Whether this cluster has archived the table.
+    static boolean exists(Jobs jobs, RecoveryStatus table) {
+        return jobs.get(KIND, table.getTableId() + "/" + table.getArchive()).isPresent();
+    }
+
     static RecoveryJobState state(Job job) {
         return job.state(RecoveryJobState.parser());
     }

@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -169,16 +171,42 @@ public final class RestorePoints {
     private RestorePoint ofArchives(RestoreSource source, Optional<LiveTable> live) {
         // The latest state of a name that is in use is never that of an earlier table.
         boolean needsLive = !source.hasTimeMs() && live.filter(LiveTable::isServing).isPresent();
+        List<RecoveryStatus> named = recoverable(source.getTable(), "");
         List<RecoveryStatus> candidates =
-                recoverable(source.getTable(), "").stream()
-                        .filter(status ->
-                                selects(source, status.getTableId())
-                                        && (!needsLive || status.getEnabled()))
-                        .toList();
+                (source.getTableId().isEmpty() ? unambiguous(named, live) : named)
+                        .stream()
+                                .filter(status ->
+                                        selects(source, status.getTableId())
+                                                && (!needsLive || status.getEnabled()))
+                                .toList();
         return candidates.reversed().stream()
                 .flatMap(status -> within(status, source).stream())
                 .findFirst()
                 .orElseThrow(() -> unrestorable(source, live, candidates));
+    }
+
+    /// Clusters can share an archive. One that has had a table of the name means its own. Any other
+    /// is replacing a lost cluster, and must not guess which.
+    private List<RecoveryStatus> unambiguous(List<RecoveryStatus> named, Optional<LiveTable> live) {
+        List<RecoveryStatus> own =
+                named.stream()
+                        .filter(each ->
+                                each.getEnabled() || RecoveryJob.exists(context.jobs(), each))
+                        .toList();
+        if (live.isPresent() || !own.isEmpty()) {
+            return own;
+        }
+        Set<String> ids = new TreeSet<>();
+        named.stream()
+                .filter(each -> !each.getDeleted())
+                .forEach(each -> ids.add(each.getTableId()));
+        if (ids.size() > 1) {
+            throw new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the archives hold several tables named %s, which may be of different clusters; choose one by its table id: %s"
+                            .formatted(named.getFirst().getTable(), String.join(", ", ids)));
+        }
+        return named;
     }
 
     private Optional<RestorePoint> within(RecoveryStatus status, RestoreSource source) {
