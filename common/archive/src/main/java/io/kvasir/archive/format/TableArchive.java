@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
@@ -136,9 +137,28 @@ public final class TableArchive {
 
     /// Returns the items that the table had at a version, in key order.
     public Cursor<ArchiveRecord> items(long version, KeySelection keys) {
-        Span base = withTimeline(timeline -> base(timeline, version));
-        return new TableReader(archive, keys)
-                .items(manifest(base).getFilesList(), lastChanges(base.from(), version, keys));
+        return items(version, keys, _ -> {});
+    }
+
+    /// Like `items`. If a base is damaged, it continues from an older one.
+    ///
+    /// @param onDamage told of each corrupt or missing object
+    public Cursor<ArchiveRecord> items(
+            long version, KeySelection keys, Consumer<CorruptArchiveException> onDamage) {
+        List<Span> bases =
+                withTimeline(timeline -> {
+                    var _ = base(timeline, version);
+                    return timeline.basesFor(version);
+                });
+        return new FallbackCursor(
+                bases,
+                keys,
+                (base, rest) ->
+                        new TableReader(archive, rest)
+                                .items(
+                                        manifest(base).getFilesList(),
+                                        lastChanges(base.from(), version, rest)),
+                onDamage);
     }
 
     /// Returns the items written after `from` and up to `to`, in key order, except those that exist

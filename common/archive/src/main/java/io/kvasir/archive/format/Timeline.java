@@ -77,9 +77,14 @@ public final class Timeline {
 
     /// Returns the newest base from which a version can be restored.
     public Optional<Span> baseFor(long version) {
+        return basesFor(version).stream().findFirst();
+    }
+
+    /// Returns all bases from which a version can be restored, newest first.
+    List<Span> basesFor(long version) {
         return bases.reversed().stream()
                 .filter(base -> base.to() <= version && reach(base.from()) >= version)
-                .findFirst();
+                .toList();
     }
 
     List<Span> segmentsBetween(long after, long until) {

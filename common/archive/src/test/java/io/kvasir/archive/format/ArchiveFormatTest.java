@@ -217,6 +217,23 @@ class ArchiveFormatTest {
     }
 
     @Test
+    void continuesFromAnOlderBaseAfterADamagedObject() throws IOException {
+        writeSample(plain);
+        DataWriter writer = table.writer(25, List.of(), random);
+        write(writer, record("a", 0, "3"));
+        List<ArchiveFile> files = write(writer, record("c", 0, "1"));
+        table.commit(
+                new Span(Span.Kind.BASE, 25, 26),
+                RecoveryManifest.newBuilder().addAllFiles(files).build());
+        objects.delete(files.getLast().getName());
+        List<CorruptArchiveException> damage = new ArrayList<>();
+
+        assertThat(read(table.items(28, KeySelection.ALL, damage::add)))
+                .containsExactly("a=3", "c=1");
+        assertThat(damage).singleElement().asString().contains(files.getLast().getName());
+    }
+
+    @Test
     void reportsGapAndRestoresNothingInIt() {
         writeSample(plain);
         commit(table, new Span(Span.Kind.BASE, 40, 42), RecoveryManifest.newBuilder());

@@ -270,13 +270,30 @@ public final class Backups implements AutoCloseable {
         if (!request.getEnabled()) {
             return live.hasRecovery() ? managed.disableRecovery(table, caller) : table;
         }
-        int unchanged = live.hasRecovery() ? live.days() : DAYS_MAX;
-        return managed.enableRecovery(
-                table,
-                request.getDays() == 0 ? unchanged : request.getDays(),
+        String archive =
                 context.archive(
-                        request.getArchive().isEmpty() ? live.archive() : request.getArchive()),
-                caller);
+                        request.getArchive().isEmpty() ? live.archive() : request.getArchive());
+        int unchanged = live.hasRecovery() ? live.days() : formerDays(live, archive);
+        var enabled =
+                managed.enableRecovery(
+                        table,
+                        request.getDays() == 0 ? unchanged : request.getDays(),
+                        archive,
+                        caller);
+        if (!live.hasRecovery()) {
+            // The log may have no gap if recovery was off only briefly.
+            RecoveryJob.renewBase(context.jobs(), ClusterTables.live(enabled));
+        }
+        return enabled;
+    }
+
+    /// The period of a table whose recovery was switched off, while its history remains.
+    private int formerDays(LiveTable table, String archive) {
+        return context.jobs()
+                .get(RecoveryJob.KIND, table.id() + "/" + archive)
+                .map(job -> RecoveryJob.state(job).getStatus().getDays())
+                .filter(days -> days > 0)
+                .orElse(DAYS_MAX);
     }
 
     /// Does not access the archive, so it also reports on one that is down.

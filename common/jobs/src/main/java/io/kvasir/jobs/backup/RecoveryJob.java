@@ -66,6 +66,14 @@ public final class RecoveryJob implements JobHandler {
         }
     }
 
+    /// Makes a table's job start a base, as if its log had grown too long.
+    static void renewBase(Jobs jobs, LiveTable table) {
+        jobs.update(
+                KIND,
+                id(table),
+                job -> state(job).toBuilder().setLogBytes(Long.MAX_VALUE / 2).build());
+    }
+
     static RecoveryStatus.Builder settings(LiveTable table) {
         return RecoveryStatus.newBuilder()
                 .setTable(table.name())

@@ -343,7 +343,22 @@ public final class RestorePoints {
         if (!point.getBackupId().isEmpty()) {
             return context.catalog(point.getArchive()).items(point.getBackupId(), keys);
         }
-        return pinned(point, () -> archive(point).items(archived(point), keys));
+        return pinned(
+                point,
+                () ->
+                        archive(point)
+                                .items(archived(point), keys, damage -> renewBase(point, damage)));
+    }
+
+    private void renewBase(RestorePoint point, CorruptArchiveException damage) {
+        String table = point.getTable().getName();
+        LOG.warn("The archive of table {} is damaged: {}", table, damage.getMessage());
+        try {
+            context.archiving(table, point.getTable().getId(), point.getArchive())
+                    .ifPresent(live -> RecoveryJob.renewBase(context.jobs(), live));
+        } catch (RequestFailedException e) {
+            LOG.info("Cannot request a new base of table {}: {}", table, e.getMessage());
+        }
     }
 
     /// Rejects two points between which the changes of one table are not completely archived.
