@@ -106,8 +106,11 @@ public final class Backups implements AutoCloseable {
         this.restores = new RestoreJob(context, managed, points);
     }
 
-    /// Starts the background work, unless no archive is configured.
+    /// Starts the background work. Without an archive, it only reports how far recovery is behind.
     public void start(JobRunner runner, MeterRegistry registry) {
+        BackupAges ages = new BackupAges(context, core::map, registry);
+        threads.repeat(
+                "read the progress of recovery", Duration.ofSeconds(3), ages::refreshContinuous);
         if (context.stores().isEmpty()) {
             return;
         }
@@ -115,13 +118,11 @@ public final class Backups implements AutoCloseable {
         runner.register(RecoveryJob.KIND, WRITERS_MAX, new RecoveryJob(context));
         runner.register(RestoreJob.KIND, READERS_MAX, restores);
         BackupWatcher watcher = new BackupWatcher(context, core::map);
-        BackupAges ages = new BackupAges(context, core::map, registry);
         threads.repeat("read the cluster time", Duration.ofSeconds(1), this::updateClock);
         threads.repeat("start recovery jobs", Duration.ofMillis(200), watcher::wakeJobs);
         threads.repeat("check backup jobs", INTERVAL, watcher::repairJobs);
         threads.repeat("archive the partition map", Duration.ofSeconds(1), watcher::copyMap);
-        threads.repeat(
-                "read the progress of recovery", Duration.ofSeconds(3), ages::refreshContinuous);
+
         threads.repeat("list backups", INTERVAL, ages::refreshOnDemand);
     }
 
@@ -315,6 +316,10 @@ public final class Backups implements AutoCloseable {
                             status.setScan(state.getScan().getProgress());
                         }
                     });
+            if (!context.stores().containsKey(table.archive())) {
+                status.setError(
+                        "this router's setting archives lacks the archive " + table.archive());
+            }
         }
         return status.build();
     }
