@@ -117,6 +117,14 @@ public final class BackupStore {
         }
     }
 
+    List<String> directories(String directory) {
+        try {
+            return store.directories(directory);
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
     void delete(String name) {
         try {
             store.delete(name);

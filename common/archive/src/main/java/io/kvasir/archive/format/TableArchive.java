@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The bases and log segments of one table, for point-in-time recovery. Table ids are random UUIDs,
 /// so clusters can share an archive.
@@ -57,9 +58,22 @@ public final class TableArchive {
 
     /// Returns the archived tables that have had a name, or all if it is empty.
     public static List<TableArchive> all(BackupStore archive, String tableName) {
-        return archive.list(tableName.isEmpty() ? TABLES : directory(tableName)).stream()
-                .filter(ENTRY.asMatchPredicate())
-                .map(entry -> new TableArchive(archive, entry.substring(entry.indexOf('/') + 1)))
+        Stream<String> listed =
+                archive.list(tableName.isEmpty() ? TABLES : directory(tableName)).stream()
+                        .filter(ENTRY.asMatchPredicate())
+                        .map(entry -> entry.substring(entry.indexOf('/') + 1));
+        // A lost entry must not hide a table.
+        Stream<String> stored =
+                tableName.isEmpty()
+                        ? archive.directories("recovery/").stream()
+                                .filter(ENTRY.asMatchPredicate())
+                                .filter(id ->
+                                        !archive.listFirst("recovery/" + id + "/manifests/", 1)
+                                                .isEmpty())
+                        : Stream.empty();
+        return Stream.concat(listed, stored)
+                .distinct()
+                .map(id -> new TableArchive(archive, id))
                 .toList();
     }
 

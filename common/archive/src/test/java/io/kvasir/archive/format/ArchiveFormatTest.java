@@ -234,6 +234,16 @@ class ArchiveFormatTest {
     }
 
     @Test
+    void findsATableWhoseListEntryIsLost() {
+        writeSample(plain);
+        table.unregister(TABLE.getName());
+
+        assertThat(TableArchive.all(plain, ""))
+                .extracting(TableArchive::id)
+                .containsExactly("id-1");
+    }
+
+    @Test
     void reportsGapAndRestoresNothingInIt() {
         writeSample(plain);
         commit(table, new Span(Span.Kind.BASE, 40, 42), RecoveryManifest.newBuilder());

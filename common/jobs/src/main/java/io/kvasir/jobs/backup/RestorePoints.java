@@ -172,6 +172,14 @@ public final class RestorePoints {
         // The latest state of a name that is in use is never that of an earlier table.
         boolean needsLive = !source.hasTimeMs() && live.filter(LiveTable::isServing).isPresent();
         List<RecoveryStatus> named = recoverable(source.getTable(), "");
+        if (named.stream().noneMatch(each -> selects(source, each.getTableId()))
+                && !source.getTableId().isEmpty()) {
+            // The list entry by which the name leads to the table may be lost.
+            named =
+                    recoverable("", "").stream()
+                            .filter(each -> each.getTable().equals(source.getTable()))
+                            .toList();
+        }
         List<RecoveryStatus> candidates =
                 (source.getTableId().isEmpty() ? unambiguous(named, live) : named)
                         .stream()
