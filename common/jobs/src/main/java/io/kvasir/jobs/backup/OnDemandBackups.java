@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class OnDemandBackups {
     private static final Logger LOG = LoggerFactory.getLogger(OnDemandBackups.class);
     private static final int PAGE_MAX = 100;
+    private static final int CONCURRENT_READS = 16;
     private static final int RELEASE_SECONDS = 1;
 
     private final BackupContext context;
@@ -195,7 +197,8 @@ public final class OnDemandBackups {
         }
         List<Backup> found =
                 all.tailMap(request.getExclusiveStartId(), false).values().stream()
-                        .flatMap(backup -> backup.get().stream())
+                        .gather(Gatherers.mapConcurrent(CONCURRENT_READS, Supplier::get))
+                        .flatMap(Optional::stream)
                         .filter(backup -> matches(backup, request))
                         .limit(limit + 1L)
                         .toList();
