@@ -211,6 +211,24 @@ class TransferIT {
     }
 
     @Test
+    void importTakesAtMostOneFinishedExport() throws IOException {
+        String first = "mixed/AWSDynamoDB/01700000000000-0000000a/";
+        bucket.put(first + "_started", new byte[0]);
+        bucket.put(first + "data/a.json", new byte[0]);
+        assertThat(
+                        imported(request("Unfinished", first + "data/", "DYNAMODB_JSON"))
+                                .failureMessage())
+                .contains("is not finished");
+
+        bucket.put("mixed/AWSDynamoDB/01700000000001-0000000b/data/b.json", new byte[0]);
+        assertThat(imported(request("Mixed", "mixed", "DYNAMODB_JSON")).failureMessage())
+                .contains("several exports");
+
+        assertThat(imported(request("Empty", "nothing", "DYNAMODB_JSON")).failureCode()).isNull();
+        assertThat(items("Empty")).isEmpty();
+    }
+
+    @Test
     void importResumesWithinAnObject() throws IOException {
         bucket.put("resumed/1", "id\nfirst\n".getBytes(UTF_8));
         bucket.put(

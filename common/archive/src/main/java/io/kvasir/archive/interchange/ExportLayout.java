@@ -8,6 +8,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
 import io.kvasir.archive.store.ObjectKeys;
 import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ExportState;
@@ -32,6 +33,7 @@ public final class ExportLayout {
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
     private static final Pattern METADATA =
             Pattern.compile("(.*/)?(_started|manifest-(summary|files)\\.(json|md5|checksum))");
+    private static final Pattern EXPORT = Pattern.compile("(.*/)?AWSDynamoDB/\\d+-\\w+/");
     private static final Pattern DATA_FILE =
             Pattern.compile("\"dataFileS3Key\"\\s*:\\s*\"[^\"]*/([^\"/]+)\"");
 
@@ -150,6 +152,31 @@ public final class ExportLayout {
     /// Whether an object is a manifest or marker of an export, and therefore holds no items.
     public static boolean isMetadata(String key) {
         return METADATA.matcher(key).matches();
+    }
+
+    /// Says why the objects are not at most one finished export; empty if they are.
+    public static Optional<String> whyNotOneExport(
+            ObjectStore store, List<ObjectStore.Entry> objects) throws IOException {
+        List<String> exports =
+                objects.stream()
+                        .map(object -> EXPORT.matcher(object.key()))
+                        .filter(Matcher::lookingAt)
+                        .map(Matcher::group)
+                        .distinct()
+                        .limit(2)
+                        .toList();
+        if (exports.size() > 1) {
+            return Optional.of(
+                    "the prefix holds several exports; choose one, such as "
+                            + ErrorText.value(exports.getFirst()));
+        }
+        for (String export : exports) {
+            if (!store.list(export + "_started").isEmpty()
+                    && store.list(export + "manifest-summary.json").isEmpty()) {
+                return Optional.of("the export " + ErrorText.value(export) + " is not finished");
+            }
+        }
+        return Optional.empty();
     }
 
     /// The first data file that a manifest among the objects lists, but that is not among them.

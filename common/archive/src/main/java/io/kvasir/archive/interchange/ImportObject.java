@@ -1,6 +1,7 @@
 package io.kvasir.archive.interchange;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import com.google.common.io.CountingInputStream;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.RecordSource;
@@ -36,6 +37,7 @@ public final class ImportObject implements RecordSource, AutoCloseable {
     private final Stored stored;
     private final ImportRequest request;
     private InputStream content;
+    private CountingInputStream plain = new CountingInputStream(InputStream.nullInputStream());
     private @Nullable RecordSource records;
     private long line;
 
@@ -72,6 +74,11 @@ public final class ImportObject implements RecordSource, AutoCloseable {
         return stored.position;
     }
 
+    /// The number of bytes that were read, after decompression.
+    public long plainBytes() {
+        return plain.getCount();
+    }
+
     private RecordSource open() throws IOException {
         String magic = HexFormat.of().formatHex(head());
         if (magic.startsWith(BACKUP_MAGIC)) {
@@ -87,11 +94,13 @@ public final class ImportObject implements RecordSource, AutoCloseable {
                     case "ZSTD" -> new BufferedInputStream(new ZstdInputStreamNoFinalizer(content));
                     default -> content;
                 };
-        Reader text = TextEncoding.of(head()).reader(content);
+        TextEncoding encoding = TextEncoding.of(head());
+        plain = new CountingInputStream(content);
+        Reader text = encoding.reader(plain);
         if (request.getFormat().equals("CSV")) {
             return new CsvItems(text, request);
         }
-        TextLines lines = new TextLines(text, LINE_CHARS_MAX);
+        TextLines lines = new TextLines(new JsonLineBreaks(text), LINE_CHARS_MAX);
         return () -> {
             Optional<TextLines.TextLine> next;
             do {

@@ -269,6 +269,9 @@ final class S3ObjectStore implements ObjectStore {
             throw ObjectKeys.missing(key);
         } catch (SdkException | UncheckedIOException | IOException e) {
             String message = "cannot " + action + " " + this + key + ": " + e.getMessage();
+            if (e instanceof software.amazon.awssdk.services.s3.model.NoSuchBucketException) {
+                throw new NoSuchBucketException(message);
+            }
             throw e instanceof S3Exception s3 && s3.statusCode() == 403
                     ? new AccessDeniedException(message)
                     : new IOException(message, e);

@@ -47,6 +47,20 @@ class ImportObjectTest {
     }
 
     @Test
+    void readsJsonRecordsThatShareALine() throws IOException {
+        String braces = "{\"Item\":{\"s\":{\"S\":\"\\\"}}}{\\\\\"}}}";
+        String content = LINE.strip() + braces + " " + LINE + "{\"Item\":{\"\n" + LINE;
+
+        assertThat(read(content.getBytes(UTF_8)))
+                .satisfiesExactly(
+                        first -> assertThat(first).isEqualTo("{\"id\":1}"),
+                        text -> assertThat(text).isEqualTo("{\"s\":\"\\\"}}}{\\\\\"}"),
+                        third -> assertThat(third).isEqualTo("{\"id\":1}"),
+                        malformed -> assertThat(malformed).startsWith("4: "),
+                        last -> assertThat(last).isEqualTo("{\"id\":1}"));
+    }
+
+    @Test
     void reportsBadRowsAndContinues() throws IOException {
         request.setFormat("CSV").addHeader("id").addHeader("a");
         assertThat(

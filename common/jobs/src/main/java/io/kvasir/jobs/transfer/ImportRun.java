@@ -96,8 +96,9 @@ final class ImportRun {
                                 !ExportLayout.isMetadata(object.key())
                                         && !object.key().endsWith(".DS_Store"))
                         .toList();
-        if (objects.isEmpty()) {
-            return "S3NoSuchKey: no data object has the prefix '" + prefix + "'";
+        Optional<String> notOne = ExportLayout.whyNotOneExport(store, listed);
+        if (notOne.isPresent()) {
+            return "S3InvalidKey: " + notOne.get();
         }
         if (objects.size() > OBJECTS_MAX) {
             return "LimitExceeded: "
@@ -115,7 +116,9 @@ final class ImportRun {
         long done = 0;
         for (ObjectStore.Entry object : objects) {
             if (object.key().compareTo(state.getObject()) > 0) {
-                state.setObject(object.key()).setObjectRecords(0);
+                state.setObject(object.key())
+                        .setObjectRecords(0)
+                        .setBytesBeforeObject(state.getPlainBytes());
             }
             if (object.key().equals(state.getObject())) {
                 read(table, done, total);
@@ -134,6 +137,7 @@ final class ImportRun {
             long count = 0;
             for (var next = object.next(); next.isPresent(); next = object.next()) {
                 lease.check();
+                countBytes(object);
                 if (++count > state.getObjectRecords()) {
                     state.setObjectRecords(count);
                     add(table, next.get());
@@ -142,7 +146,14 @@ final class ImportRun {
                     flush(Math.max(lease.job().done(), doneBefore + object.position()), total);
                 }
             }
+            countBytes(object);
         }
+    }
+
+    private void countBytes(ImportObject object) {
+        state.setPlainBytes(
+                Math.max(
+                        state.getPlainBytes(), state.getBytesBeforeObject() + object.plainBytes()));
     }
 
     private void add(Table table, SourceRecord record) {

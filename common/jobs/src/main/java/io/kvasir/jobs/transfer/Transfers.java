@@ -3,6 +3,7 @@ package io.kvasir.jobs.transfer;
 import com.google.protobuf.Message;
 import io.kvasir.archive.interchange.ExportLayout;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.archive.store.NoSuchBucketException;
 import io.kvasir.archive.store.ObjectKeys;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobRunner;
@@ -150,6 +151,9 @@ public final class Transfers {
 
     /// Returns the job's error if a failure of the store ends it, and otherwise throws for a retry.
     static String permanent(IOException failure, Job job) throws IOException {
+        if (failure instanceof NoSuchBucketException) {
+            return "S3NoSuchBucket: " + failure.getMessage();
+        }
         boolean isDenied = failure instanceof AccessDeniedException;
         if (!isDenied && job.stored().getFailedAttempts() < FAILED_ATTEMPTS_MAX) {
             throw failure;

@@ -67,7 +67,9 @@ final class TransferDescriptions {
                         .put("TableArn", table)
                         .put("TableId", state.getTableId())
                         .put("InputCompressionType", state.getRequest().getCompression())
-                        .put("ProcessedSizeBytes", job.done())
+                        .put(
+                                "ProcessedSizeBytes",
+                                state.getPlainBytes() > 0 ? state.getPlainBytes() : job.done())
                         .put("ProcessedItemCount", state.getImported() + state.getErrors())
                         .put("ImportedItemCount", state.getImported())
                         .put("ErrorCount", state.getErrors());

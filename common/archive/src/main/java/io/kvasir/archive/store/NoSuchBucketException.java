@@ -1,0 +1,12 @@
+package io.kvasir.archive.store;
+
+import java.io.IOException;
+
+/// The failure of a store whose bucket does not exist.
+public final class NoSuchBucketException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NoSuchBucketException(String message) {
+        super(message);
+    }
+}
