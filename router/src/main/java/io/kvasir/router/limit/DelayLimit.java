@@ -174,7 +174,7 @@ public final class DelayLimit {
             return admitted;
         }
 
-        private void occupy() {
+        private synchronized void occupy() {
             inFlight = inFlight + 1;
             peak = Math.max(peak, inFlight);
         }
