@@ -254,19 +254,23 @@ public final class StorageNode implements AutoCloseable {
             heartbeats.awaitFirstReport();
             startLoops();
             rpc.setServing(true);
-            LOG.info(
-                    "node {} serves on {}, raft on {}, operators on {}:{}",
-                    self,
-                    storageAddress(),
-                    raftAddress(),
-                    config.host(),
-                    admin.port());
+            logAddresses();
         } catch (RuntimeException | IOException e) {
             parts.close();
             throw e instanceof RuntimeException failure
                     ? failure
                     : new UncheckedIOException((IOException) e);
         }
+    }
+
+    private void logAddresses() {
+        LOG.info(
+                "node {} serves on {}, raft on {}, operators on {}:{}",
+                self,
+                storageAddress(),
+                raftAddress(),
+                config.host(),
+                admin.port());
     }
 
     private HeartbeatExchange exchange() {

@@ -157,12 +157,7 @@ public final class Router implements AutoCloseable {
         NetworkThreads network = parts.add(NetworkThreads.start());
         RoutedNetwork routed = new RoutedNetwork(network, tls.credentials(), tracing);
         RoutingCore core = parts.add(RoutingCore.start(routing(config), metrics, routed));
-        RequestLimit limit =
-                new RequestLimit(
-                        config.requestsMax(),
-                        new DelayLimit(config.queueDelayMax(), System::nanoTime),
-                        network::after,
-                        metrics::throttledWrite);
+        RequestLimit limit = limit(config, network, metrics);
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
         JobServices jobs =
@@ -205,6 +200,13 @@ public final class Router implements AutoCloseable {
         var _ = core.cache().watch(map -> grpc.setServing(map.isComplete()));
         grpc.setServing(core.map().isComplete());
         return new Router(config, core, grpc, http, dynamodb, parts).logAddresses();
+    }
+
+    private static RequestLimit limit(
+            RouterConfig config, NetworkThreads network, RouterMetrics metrics) {
+        DelayLimit delays = new DelayLimit(config.queueDelayMax(), System::nanoTime);
+        return new RequestLimit(
+                config.requestsMax(), delays, network::after, metrics::throttledWrite);
     }
 
     private static RpcServer startGrpc(
