@@ -46,6 +46,9 @@ class ServiceModelTest {
     private static final Map<String, String> DEPARTURES =
             Map.ofEntries(
                     Map.entry(
+                            "ExportTableToPointInTime.FilterSpecification unknown",
+                            "it is newer than the model, and must be rejected"),
+                    Map.entry(
                             "CreateTable.AttributeDefinitions required",
                             "DynamoDB requires it, the model no longer does"),
                     Map.entry(
