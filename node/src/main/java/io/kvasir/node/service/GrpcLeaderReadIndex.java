@@ -10,7 +10,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.LeaderReadIndex;
 import io.kvasir.proto.internal.v1.PassFenceRequest;
 import io.kvasir.proto.internal.v1.PassFenceResponse;
@@ -87,7 +86,7 @@ public final class GrpcLeaderReadIndex implements LeaderReadIndex, AutoCloseable
                 MoreExecutors.directExecutor());
     }
 
-    /// See [ChangeLogQuota.Leaders].
+    /// Asks a leader to discard the changes below a version. A failure is ignored.
     public void trim(NodeId leader, PartitionId partition, KeyspaceId table, long version) {
         Optional<String> address = addresses.apply(leader);
         if (address.isPresent()) {
