@@ -18,7 +18,7 @@ class FaultKindTest {
                         FaultKind.PAUSE_CONTROL_LEADER,
                         FaultKind.PAUSE_ROUTER);
         assertThat(FaultKind.parse("all")).noneMatch(FaultKind::isTimed);
-        assertThat(FaultKind.parse("all,timed")).hasSameElementsAs(FaultKind.choice());
+        assertThat(FaultKind.parse("all,timed,overload")).hasSameElementsAs(FaultKind.choice());
         assertThat(FaultKind.parse("none")).isEmpty();
     }
 
