@@ -188,7 +188,7 @@ final class GlobalIndexRun extends ClusterScenario {
 
     /// Measures how long an index takes to backfill a table's items. Call once, instead of `run`.
     ///
-    /// @param written whether the table receives writes during the backfill
+    /// @param written whether the table receives writes, and its nodes report them as slow
     Duration runBackfill(int items, boolean written) {
         stopped = true;
         every(TICK, this::tick);
@@ -200,6 +200,8 @@ final class GlobalIndexRun extends ClusterScenario {
         simulation.runFor(SETTLED);
         if (written) {
             every(STEADY, this::write);
+            long slow = Duration.ofMillis(20).toNanos();
+            every(STEADY, () -> nodes.onEachNode(node -> node.pacer().observe(slow)));
         }
         long start = simulation.nanoTime();
         indexes = List.of(SMALL, LARGE);

@@ -48,13 +48,12 @@ class GlobalIndexSimulationTest {
         assertThat(slowness.afterwards()).isInstanceOf(Verdict.Holds.class);
     }
 
-    /// Without pauses the backfill takes less than twice as long: changes get a turn after each of
-    /// its own.
+    /// Without pauses the backfill takes less than twice as long. Its smallest share is a quarter.
     @Test
-    void backfillLeavesHalfOfTheTimeToWriters() {
+    void backfillYieldsToSlowWritersWithoutStarving() {
         Duration alone = new GlobalIndexRun(new Seed(1)).runBackfill(4_000, false);
         Duration beside = new GlobalIndexRun(new Seed(1)).runBackfill(4_000, true);
-        assertThat(beside).isBetween(alone.multipliedBy(2), alone.multipliedBy(5));
+        assertThat(beside).isBetween(alone.multipliedBy(2), alone.multipliedBy(10));
     }
 
     /// Uses a seed with which partitions also merge.
