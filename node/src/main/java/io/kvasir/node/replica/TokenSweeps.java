@@ -93,15 +93,17 @@ final class TokenSweeps {
         boolean stopped = piece.seen >= KEYS_PER_SWEEP_MAX && last != null;
         cursors.put(
                 replica.partition(), stopped && last != null ? last.successor() : tokens.start());
+        CompletableFuture<Boolean> deleted = CompletableFuture.completedFuture(true);
         int each = Math.max(DELETIONS_PER_ENTRY_MIN, piece.expired.size() / ENTRIES_PER_BATCH);
         for (List<Bytes> keys : entries(piece.expired, each)) {
             // Sequential, so that client writes can interleave.
             SystemCommand deletion = (_, now, view) -> Maintenance.expireTokens(keys, now, view);
-            if (!pause.getAsBoolean() || !isDone(replica.proposer().submit(deletion))) {
+            if (!isDone(deleted) || !pause.getAsBoolean()) {
                 return false;
             }
+            deleted = replica.proposer().submit(deletion);
         }
-        return stopped && piece.expired.size() > KEYS_PER_SWEEP_MAX / 2;
+        return stopped && piece.expired.size() > KEYS_PER_SWEEP_MAX / 2 && isDone(deleted);
     }
 
     static boolean isDone(CompletableFuture<Boolean> deleted) {
