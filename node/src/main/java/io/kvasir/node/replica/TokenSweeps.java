@@ -8,7 +8,6 @@ import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.proposer.LeaderClock;
-import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
 import java.util.ArrayList;
@@ -44,6 +43,7 @@ final class TokenSweeps {
 
     private final Map<PartitionId, Bytes> cursors = new ConcurrentHashMap<>();
     private final Map<PartitionId, List<TransactionId>> unfinished = new ConcurrentHashMap<>();
+    private final Map<PartitionId, CompletableFuture<Boolean>> deleting = new ConcurrentHashMap<>();
 
     private final BackgroundPacer pacer;
 
@@ -59,6 +59,7 @@ final class TokenSweeps {
     void forget(PartitionId partition) {
         cursors.remove(partition);
         unfinished.remove(partition);
+        deleting.remove(partition);
     }
 
     /// Continues while most of a batch has expired, because a hot item can create more tokens than
@@ -80,8 +81,11 @@ final class TokenSweeps {
         KeyRange tokens = Maintenance.tokens();
         Bytes from = cursors.getOrDefault(replica.partition(), tokens.start());
         LeaderClock clock = replica.proposer().clock();
+        CompletableFuture<Boolean> earlier = deleting.get(replica.partition());
         // Earlier leaders set the records' expiry times by their own clocks.
-        boolean mayForget = clock.ownForMs() >= Maintenance.REMEMBERED_MS;
+        boolean mayForget =
+                clock.ownForMs() >= Maintenance.REMEMBERED_MS
+                        && (earlier == null || earlier.isDone());
         Piece piece = new Piece(clock.nowMs(), mayForget, left);
         replica.store()
                 .scan(
@@ -93,17 +97,33 @@ final class TokenSweeps {
         boolean stopped = piece.seen >= KEYS_PER_SWEEP_MAX && last != null;
         cursors.put(
                 replica.partition(), stopped && last != null ? last.successor() : tokens.start());
-        CompletableFuture<Boolean> deleted = CompletableFuture.completedFuture(true);
-        int each = Math.max(DELETIONS_PER_ENTRY_MIN, piece.expired.size() / ENTRIES_PER_BATCH);
-        for (List<Bytes> keys : entries(piece.expired, each)) {
-            // Sequential, so that client writes can interleave.
-            SystemCommand deletion = (_, now, view) -> Maintenance.expireTokens(keys, now, view);
-            if (!isDone(deleted) || !pause.getAsBoolean()) {
-                return false;
-            }
-            deleted = replica.proposer().submit(deletion);
-        }
+        CompletableFuture<Boolean> deleted = delete(replica, piece.expired, isPaced);
         return stopped && piece.expired.size() > KEYS_PER_SWEEP_MAX / 2 && isDone(deleted);
+    }
+
+    /// Proposes one entry after another, so that client writes can interleave. Does not block.
+    private CompletableFuture<Boolean> delete(
+            Replica replica, List<Bytes> expired, boolean isPaced) {
+        CompletableFuture<Boolean> deleted = CompletableFuture.completedFuture(true);
+        int each = Math.max(DELETIONS_PER_ENTRY_MIN, expired.size() / ENTRIES_PER_BATCH);
+        for (List<Bytes> keys : entries(expired, each)) {
+            deleted =
+                    deleted.thenCompose(succeeded -> {
+                        if (!succeeded) {
+                            return CompletableFuture.completedFuture(false);
+                        }
+                        BackgroundPacer.Task task = pacer.begin(Priority.NORMAL);
+                        var entry =
+                                replica.proposer()
+                                        .submit((_, now, view) ->
+                                                Maintenance.expireTokens(keys, now, view));
+                        return isPaced ? entry.thenCompose(task::end) : entry;
+                    });
+        }
+        if (!expired.isEmpty()) {
+            deleting.put(replica.partition(), deleted);
+        }
+        return deleted;
     }
 
     static boolean isDone(CompletableFuture<Boolean> deleted) {
