@@ -95,7 +95,8 @@
     <assertj.version>3.27.7</assertj.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <awssdk.version>2.32.0</awssdk.version>
+    <awssdk.version>2.59.7</awssdk.version>
+    <nimbus.version>10.10</nimbus.version>
     <lucene.version>10.3.2</lucene.version>
     <archunit.version>1.5.0</archunit.version>
     <helm-java.version>0.0.15</helm-java.version>
@@ -149,6 +150,7 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-bom</artifactId><version>${slf4j.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${awssdk.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
 
       <!-- Tests only: DynamoDB's API model. -->
       <dependency>
