@@ -5,7 +5,7 @@ import java.util.Optional;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.client.builder.SdkSyncClientBuilder;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
@@ -26,7 +26,8 @@ record Clients(DynamoDbClient dynamoDb, DynamoDbStreamsClient streams, KvasirCli
             B builder, MigrateOptions options) {
         Optional.ofNullable(options.sourceEndpoint).ifPresent(builder::endpointOverride);
         Optional.ofNullable(options.sourceRegion).map(Region::of).ifPresent(builder::region);
-        return builder.httpClientBuilder(ApacheHttpClient.builder().maxConnections(CONNECTIONS_MAX))
+        return builder.httpClientBuilder(
+                        Apache5HttpClient.builder().maxConnections(CONNECTIONS_MAX))
                 .overrideConfiguration(
                         client -> client.retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .build();

@@ -12,7 +12,7 @@ import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
@@ -40,8 +40,8 @@ public final class DynamoDbStore implements Store {
     }
 
     public static DynamoDbStore connect(HttpEndpoint endpoint) {
-        ApacheHttpClient.Builder http =
-                ApacheHttpClient.builder()
+        Apache5HttpClient.Builder http =
+                Apache5HttpClient.builder()
                         .maxConnections(CONNECTIONS_MAX)
                         .socketTimeout(Duration.ofSeconds(30));
         endpoint.trust()
