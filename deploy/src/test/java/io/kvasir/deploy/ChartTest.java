@@ -17,6 +17,7 @@ import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -101,6 +102,10 @@ class ChartTest {
         for (String server : SERVERS.keySet()) {
             Settings settings = Settings.load(Optional.empty(), Map.of(), Map.of());
             assertThat(SERVERS.get(server).apply(settings)).isNotNull();
+            if (!server.equals("control-plane")) {
+                // The command reads this one, before it starts the server.
+                var _ = settings.duration("warm-up", Duration.ZERO, Duration.ZERO, Duration.ZERO);
+            }
             JsonNode allowed =
                     schema.at("/properties/" + names.get(server) + "/properties/settings");
             assertThat(allowed.get("properties").properties().stream().map(Map.Entry::getKey))
