@@ -17,10 +17,13 @@ import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -48,8 +51,8 @@ final class S3ObjectStore implements ObjectStore {
     private final String root;
 
     /// @param root empty, or ending in a slash
-    /// @param credentials `environment`, `instance`, `container`, or the path of an AWS credentials
-    ///   file
+    /// @param credentials `environment`, `instance`, `container`, `web-identity`, `chain`, or the
+    ///   path of an AWS credentials file
     S3ObjectStore(
             String bucket,
             String root,
@@ -84,7 +87,12 @@ final class S3ObjectStore implements ObjectStore {
 
     private static AwsCredentialsProvider provider(String credentials) {
         return switch (credentials) {
-            case "environment" -> EnvironmentVariableCredentialsProvider.create();
+            case "environment" ->
+                    AwsCredentialsProviderChain.of(
+                            EnvironmentVariableCredentialsProvider.create(),
+                            WebIdentityTokenFileCredentialsProvider.create());
+            case "web-identity" -> WebIdentityTokenFileCredentialsProvider.create();
+            case "chain" -> DefaultCredentialsProvider.builder().build();
             case "instance" -> InstanceProfileCredentialsProvider.create();
             case "container" -> ContainerCredentialsProvider.builder().build();
             default -> () -> read(Path.of(credentials));

@@ -1,48 +1,50 @@
 package io.kvasir.archive.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.kvasir.runtime.port.LoopbackPorts;
+import io.kvasir.testkit.S3Server;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests against SeaweedFS, and against sockets that misbehave.
 class S3ObjectStoreIT {
+    private static final String SESSION =
+            """
+            <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+            <AccessKeyId>id</AccessKeyId><SecretAccessKey>secret</SecretAccessKey>
+            <SessionToken>session</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>
+            </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
+            """;
+
     @TempDir Path directory;
 
     @Test
     void keepsTheContractOnSeaweedFs() throws Exception {
-        Optional<Path> weed =
-                Stream.of(System.getenv("PATH").split(":"))
-                        .map(bin -> Path.of(bin, "weed"))
-                        .filter(Files::isExecutable)
-                        .findFirst();
-        assumeTrue(weed.isPresent(), "SeaweedFS is not installed");
-        List<Integer> ports =
-                Stream.generate(new LoopbackPorts(new Random())::next).limit(8).toList();
-        Process server = start(weed.get(), ports);
-        try (ObjectStore bucket = store(ports.getFirst(), "?");
-                ObjectStore store = store(ports.getFirst(), "/some/prefix/?")) {
+        assumeTrue(S3Server.program().isPresent(), "SeaweedFS is not installed");
+        try (S3Server server = S3Server.start(directory, new LoopbackPorts(new Random())::next);
+                ObjectStore bucket = store(server.port(), "?");
+                ObjectStore store = store(server.port(), "/some/prefix/?")) {
             // An administrator's first write creates the bucket.
             await().atMost(Duration.ofMinutes(2))
                     .ignoreExceptions()
@@ -54,8 +56,6 @@ class S3ObjectStoreIT {
             assertThatThrownBy(() -> store.list(""))
                     .isInstanceOf(AccessDeniedException.class)
                     .hasMessageNotContaining("wrong-secret");
-        } finally {
-            server.destroyForcibly().waitFor();
         }
     }
 
@@ -92,6 +92,54 @@ class S3ObjectStoreIT {
         }
     }
 
+    @Test
+    void uploadsWithAChecksumAndWebIdentityCredentials() throws IOException {
+        Map<String, String> seen = new ConcurrentHashMap<>();
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+                    boolean isSts = exchange.getRequestMethod().equals("POST");
+                    if (isSts) {
+                        seen.put("sts", body);
+                    } else {
+                        exchange.getRequestHeaders()
+                                .forEach((name, values) -> seen.put(name, values.getFirst()));
+                    }
+                    byte[] reply = (isSts ? SESSION : "").getBytes(UTF_8);
+                    exchange.sendResponseHeaders(200, isSts ? reply.length : -1);
+                    exchange.getResponseBody().write(reply);
+                    exchange.close();
+                });
+        server.start();
+        String url = "http://127.0.0.1:" + server.getAddress().getPort();
+        Map<String, String> properties =
+                Map.of(
+                        "aws.region",
+                        "eu-west-1",
+                        "aws.endpointUrlSts",
+                        url,
+                        "aws.roleArn",
+                        "arn:aws:iam::123456789012:role/backups",
+                        "aws.webIdentityTokenFile",
+                        Files.writeString(directory.resolve("token"), "pod-token").toString());
+        properties.forEach(System::setProperty);
+        try (ObjectStore store =
+                Archive.parse("test", "s3://bucket?credentials=web-identity&endpoint=" + url)
+                        .store()) {
+            store.put("key", "abc".getBytes(UTF_8));
+        } finally {
+            properties.keySet().forEach(System::clearProperty);
+            server.stop(0);
+        }
+        assertThat(seen.get("sts")).contains("WebIdentityToken=pod-token");
+        assertThat(seen)
+                .containsEntry("X-amz-security-token", "session")
+                .containsEntry("Content-md5", "kAFQmDzST7DWlj99KOF/cg==");
+    }
+
     private ObjectStore store(int port, String rest) throws IOException {
         return Archive.parse(
                         "test",
@@ -108,43 +156,5 @@ class S3ObjectStoreIT {
         return Files.writeString(
                 directory.resolve("credentials"),
                 "[default]\naws_access_key_id = test\naws_secret_access_key = " + secret + "\n");
-    }
-
-    private Process start(Path weed, List<Integer> ports) throws IOException {
-        Files.writeString(
-                directory.resolve("s3.json"),
-                """
-                {"identities": [{"name": "test", "actions": ["Admin"],
-                  "credentials": [{"accessKey": "test", "secretKey": "test-secret"}]}]}
-                """);
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                weed.toString(),
-                                "-logtostderr",
-                                "server",
-                                "-dir=" + directory,
-                                "-ip=127.0.0.1",
-                                "-ip.bind=127.0.0.1",
-                                "-master.peers=none",
-                                "-master.telemetry=false",
-                                "-master.volumeSizeLimitMB=16",
-                                "-volume.max=32",
-                                "-volume.minFreeSpace=0",
-                                "-filer.localSocket=filer.sock",
-                                "-s3",
-                                "-s3.config=s3.json",
-                                "-s3.localSocket=s3.sock",
-                                "-s3.port.iceberg=0"));
-        Iterator<Integer> free = ports.iterator();
-        for (String server : List.of("s3", "master", "volume", "filer")) {
-            command.add("-" + server + ".port=" + free.next());
-            command.add("-" + server + ".port.grpc=" + free.next());
-        }
-        return new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile())
-                .start();
     }
 }
