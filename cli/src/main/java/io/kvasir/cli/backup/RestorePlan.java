@@ -2,6 +2,7 @@ package io.kvasir.cli.backup;
 
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.RecoveryStatus;
+import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.proto.v1.RestoreSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,12 +10,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The choice of a source for each table in the archives.
 ///
@@ -77,9 +81,66 @@ record RestorePlan(
                         .collect(Collectors.toCollection(TreeSet::new));
         sources.keySet().removeAll(deleted);
         SortedSet<String> ambiguous = ambiguous(recoverable, timeMs);
+        coexisting(backups, timeMs).forEach(ambiguous::add);
         sources.keySet().removeAll(ambiguous);
         deleted.removeAll(ambiguous);
         return new RestorePlan(sources, deleted, missing, ambiguous);
+    }
+
+    /// Returns the latest time to which all tables of the newest plan can be restored, if any.
+    static Optional<Long> commonTime(List<Backup> backups, List<RecoveryStatus> recoverable) {
+        Set<String> tables = of(backups, recoverable, Long.MAX_VALUE).sources().keySet();
+        return Stream.concat(
+                        backups.stream().map(Backup::getTimeMs),
+                        recoverable.stream()
+                                .flatMap(each -> each.getWindowsList().stream())
+                                .map(RecoveryWindow::getToMs))
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .filter(timeMs -> {
+                    RestorePlan plan = of(backups, recoverable, timeMs);
+                    return tables.stream()
+                            .map(plan.sources()::get)
+                            .allMatch(source -> source != null && source.getTimeMs() == timeMs);
+                })
+                .findFirst();
+    }
+
+    /// The same tables at an earlier time.
+    RestorePlan at(RestorePlan earlier) {
+        SortedMap<String, RestoreSource> chosen = new TreeMap<>(earlier.sources());
+        chosen.keySet().retainAll(sources.keySet());
+        return new RestorePlan(chosen, deleted, missing, ambiguous);
+    }
+
+    long newestTimeMs() {
+        return sources.values().stream().mapToLong(RestoreSource::getTimeMs).max().orElse(0);
+    }
+
+    /// The names of tables that existed at the same time, and so are of different clusters.
+    private static Stream<String> coexisting(List<Backup> backups, long timeMs) {
+        Map<String, Backup> newest = new TreeMap<>();
+        backups.stream()
+                .filter(backup ->
+                        backup.getState() == Backup.State.AVAILABLE && backup.getTimeMs() <= timeMs)
+                .forEach(backup ->
+                        newest.merge(
+                                backup.getTable().getId(),
+                                backup,
+                                BinaryOperator.maxBy(Comparator.comparingLong(Backup::getTimeMs))));
+        return newest.values().stream()
+                .filter(one ->
+                        newest.values().stream()
+                                .anyMatch(other ->
+                                        !other.equals(one)
+                                                && other.getTable()
+                                                        .getName()
+                                                        .equals(one.getTable().getName())
+                                                && one.getTable().getCreatedAtMs()
+                                                        < other.getTimeMs()
+                                                && other.getTable().getCreatedAtMs()
+                                                        < one.getTimeMs()))
+                .map(backup -> backup.getTable().getName());
     }
 
     /// Within one cluster, a table is deleted before another takes its name.

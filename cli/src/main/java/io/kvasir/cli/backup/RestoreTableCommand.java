@@ -10,11 +10,15 @@ import io.kvasir.client.TableAlreadyExistsException;
 import io.kvasir.client.TableDescription;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
+import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreSource;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +47,8 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 public final class RestoreTableCommand implements Callable<Integer> {
+    private static final Duration COMMON_TIME_LOSS_MAX = Duration.ofHours(1);
+
     private final Screen screen;
 
     @Mixin private Connection connection;
@@ -79,8 +85,8 @@ public final class RestoreTableCommand implements Callable<Integer> {
     @Option(
             names = "--all",
             description =
-                    "Restore every archived table that the cluster lacks, from its newest backup"
-                            + " or restorable time up to --at.")
+                    "Restore every archived table that the cluster lacks, to their latest common moment."
+                            + " With --at, each table's newest backup or restorable time up to then.")
     private boolean all;
 
     @Option(
@@ -168,7 +174,7 @@ public final class RestoreTableCommand implements Callable<Integer> {
                         .println(
                                 "error: "
                                         + each
-                                        + ": several archived tables have this name, maybe of different clusters; see `kvasir backup list`, and restore one with --table and --table-id");
+                                        + ": several archived tables have this name, maybe of different clusters; see `kvasir backup list`, and restore one by its backup id, or with --table and --table-id");
                 succeeded = false;
             }
         }
@@ -202,20 +208,23 @@ public final class RestoreTableCommand implements Callable<Integer> {
     }
 
     private RestorePlan plan(Backups backups, Optional<Long> time) {
-        RestorePlan plan =
-                RestorePlan.of(
-                        backups.list(
-                                ListBackupsRequest.newBuilder()
+        List<Backup> taken =
+                backups.list(
+                        ListBackupsRequest.newBuilder()
+                                .setArchive(archive)
+                                .setName(name == null ? "" : name)
+                                .build());
+        List<RecoveryStatus> recoverable =
+                name != null
+                        ? List.of()
+                        : backups.listRecoverable(
+                                ListRecoverableTablesRequest.newBuilder()
                                         .setArchive(archive)
-                                        .setName(name == null ? "" : name)
-                                        .build()),
-                        name != null
-                                ? List.of()
-                                : backups.listRecoverable(
-                                        ListRecoverableTablesRequest.newBuilder()
-                                                .setArchive(archive)
-                                                .build()),
-                        time.orElse(Long.MAX_VALUE));
+                                        .build());
+        RestorePlan plan = RestorePlan.of(taken, recoverable, time.orElse(Long.MAX_VALUE));
+        if (at == null && !plan.isConsistent()) {
+            plan = common(plan, taken, recoverable);
+        }
         plan.deleted()
                 .forEach(each ->
                         screen.warn(
@@ -239,6 +248,28 @@ public final class RestoreTableCommand implements Callable<Integer> {
                             + " incomplete; --name, or --at with a time that all can restore, selects one moment");
         }
         return plan;
+    }
+
+    /// One table with an old backup must not cost all others their recent writes.
+    private RestorePlan common(
+            RestorePlan newest, List<Backup> taken, List<RecoveryStatus> recoverable) {
+        Optional<Long> common = RestorePlan.commonTime(taken, recoverable);
+        if (common.isEmpty()) {
+            return newest;
+        }
+        Instant moment = Instant.ofEpochMilli(common.get());
+        if (newest.newestTimeMs() - common.get() > COMMON_TIME_LOSS_MAX.toMillis()) {
+            screen.warn(
+                    "the latest moment of all tables is over an hour before the newest state; to use it, pass --at "
+                            + moment);
+            return newest;
+        }
+        screen.err()
+                .println(
+                        "Restoring all tables to "
+                                + moment
+                                + ", their latest common moment. --at latest takes each table's newest state.");
+        return newest.at(RestorePlan.of(taken, recoverable, common.get()));
     }
 
     /// @return false if the restore failed

@@ -77,4 +77,31 @@ class RestorePlanTest {
         assertThat(RestorePlan.of(BACKUPS, RECOVERABLE, 27).sources().get("Orders").getBackupId())
                 .isEqualTo("b25");
     }
+
+    @Test
+    void findsTheLatestMomentOfAllTables() {
+        List<RecoveryStatus> two =
+                List.of(
+                        RECOVERABLE.getFirst(),
+                        recovery("Carts").addWindows(window(22, 35)).build());
+
+        assertThat(RestorePlan.commonTime(List.of(), two)).hasValue(35L);
+        assertThat(RestorePlan.commonTime(List.of(backup("Users", 15), backup("Users", 25)), two))
+                .hasValue(15L);
+        assertThat(RestorePlan.commonTime(List.of(backup("Users", 25)), two)).isEmpty();
+    }
+
+    @Test
+    void doesNotChooseBetweenBackupsOfTwoClusters() {
+        Backup.Builder other = backup("Orders", 50).toBuilder();
+        other.getTableBuilder().setId("other").setCreatedAtMs(30);
+        assertThat(
+                        RestorePlan.of(List.of(backup("Orders", 25), other.build()), List.of(), 99)
+                                .ambiguous())
+                .isEmpty();
+        assertThat(
+                        RestorePlan.of(List.of(backup("Orders", 35), other.build()), List.of(), 99)
+                                .ambiguous())
+                .containsExactly("Orders");
+    }
 }
