@@ -23,9 +23,11 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.model.table.TableSize;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.testkit.Seed;
 import java.nio.ByteBuffer;
@@ -58,6 +60,7 @@ final class SmallCluster {
 
     private final List<Node> nodes = new ArrayList<>();
     private final Set<NodeId> silent = new HashSet<>();
+    private Optional<Map<Integer, TableSize>> sizes = Optional.empty();
     private final Map<NodeId, Level> levels = new HashMap<>();
     private ClusterState state = ClusterState.EMPTY;
     private ZonePolicy zones = ZonePolicy.NONE;
@@ -127,6 +130,11 @@ final class SmallCluster {
         state = state.apply(state.lastEntry().next(1), records);
     }
 
+    /// Sets what every partition reports for a table.
+    void report(KeyspaceId keyspace, TableSize size) {
+        sizes = Optional.of(Map.of(keyspace.value(), size));
+    }
+
     private static Bytes key(int number) {
         return Bytes.ofOwned(ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
     }
@@ -183,7 +191,10 @@ final class SmallCluster {
                 following(entry),
                 List.of(),
                 entry.range(),
-                ReplicaLoad.NONE);
+                ReplicaLoad.NONE,
+                Optional.empty(),
+                List.of(),
+                sizes);
     }
 
     /// The number of preferred leaders on each node, in node order.

@@ -22,8 +22,10 @@ import io.kvasir.model.key.KeyType;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import io.kvasir.model.table.TableSize;
 import io.kvasir.model.table.ThroughputSettings;
 import io.kvasir.model.table.WarmThroughput;
+import io.kvasir.model.table.managed.ManagedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,6 +53,10 @@ class WarmSplitTest {
     private final SmallCluster cluster = new SmallCluster();
 
     private KeyspaceId create(WarmThroughput warm) {
+        return create(warm, ManagedState.NONE);
+    }
+
+    private KeyspaceId create(WarmThroughput warm, ManagedState managed) {
         cluster.addNodes(4, "");
         cluster.place(List.of(List.of(0, 1, 2)));
         cluster.submit(new Command.RaiseLevel(Level.OF_BUILD, new ClusterId(7)));
@@ -63,7 +69,8 @@ class WarmSplitTest {
                         Optional.empty(),
                         "id",
                         "",
-                        Instant.EPOCH));
+                        Instant.EPOCH,
+                        managed));
         return cluster.state().table(NAME).orElseThrow().table().keyspace();
     }
 
@@ -129,5 +136,17 @@ class WarmSplitTest {
         assertThat(merged()).containsExactly(beyond);
         cluster.submit(new Command.DeleteTable(NAME, Instant.EPOCH));
         assertThat(merged()).containsExactly(boundaries(keyspace).getFirst());
+    }
+
+    @Test
+    void largeFillGetsOnePartitionPerNode() {
+        KeyspaceId keyspace = create(new WarmThroughput(0, 0), ManagedState.NONE.withFill("job"));
+        cluster.report(keyspace, new TableSize(1, 1 << 20));
+        splitUntilStable();
+        assertThat(boundaries(keyspace)).isEmpty();
+
+        cluster.report(keyspace, new TableSize(1, 16 << 20));
+        splitUntilStable();
+        assertThat(boundaries(keyspace)).hasSize(3);
     }
 }

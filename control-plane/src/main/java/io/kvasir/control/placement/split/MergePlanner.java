@@ -104,7 +104,7 @@ public final class MergePlanner {
             }
         }
         if (!small.isEmpty()) {
-            small.keySet().removeIf(new WarmSplits(snapshot.state(), limits)::keeps);
+            small.keySet().removeIf(new WarmSplits(snapshot, limits)::keeps);
         }
         Map<Bytes, PartitionView> lefts = endingAt(new HashSet<>(small.keySet()));
         for (Map.Entry<Bytes, PartitionView> right : small.sequencedEntrySet()) {

@@ -43,7 +43,7 @@ public final class SplitPlanner {
         this.idlestCpuLoad = overview.idlestCpuLoad();
         this.bytesMax = bytesMax;
         this.capacity = new SplitCapacity(overview);
-        this.warm = new WarmSplits(overview.snapshot().state(), limits);
+        this.warm = new WarmSplits(overview.snapshot(), limits);
     }
 
     /// @param bytesMax the size threshold for a split

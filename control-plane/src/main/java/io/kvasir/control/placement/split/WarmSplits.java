@@ -1,5 +1,6 @@
 package io.kvasir.control.placement.split;
 
+import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.PartitionEntry;
@@ -21,8 +22,12 @@ import java.util.stream.IntStream;
 
 /// The partition boundaries that warm throughput requires. A table or global index whose warm
 /// throughput exceeds the split thresholds is pre-split at even hashes. It gets at most one
-/// partition per node, because further ones would only make writes more expensive.
+/// partition per node, because further ones would only make writes more expensive. So does a table
+/// that a restore or import is filling, as soon as it turns out not to be small.
 final class WarmSplits {
+    private static final long FILLED_BYTES_MIN = 16 << 20;
+
+    private final ClusterSnapshot snapshot;
     private final ClusterState state;
     private final ElasticLimits limits;
     private final Map<PartitionId, Split> missing = new HashMap<>();
@@ -30,8 +35,9 @@ final class WarmSplits {
 
     record Split(Bytes at, String reason) {}
 
-    WarmSplits(ClusterState state, ElasticLimits limits) {
-        this.state = state;
+    WarmSplits(ClusterSnapshot snapshot, ElasticLimits limits) {
+        this.snapshot = snapshot;
+        this.state = snapshot.state();
         this.limits = limits;
         for (TableEntry entry : state.tables().values()) {
             if (!entry.isDeleted()) {
@@ -51,20 +57,30 @@ final class WarmSplits {
     }
 
     private void add(Table table) {
-        add(table.keyspace(), table.settings().throughput().warm(), table.name().value());
+        boolean isLargeFill =
+                table.managed().fill().isPresent()
+                        && snapshot.size(table.keyspace())
+                                .filter(size -> size.bytes() >= FILLED_BYTES_MIN)
+                                .isPresent();
+        add(
+                table.keyspace(),
+                table.settings().throughput().warm(),
+                isLargeFill,
+                table.name().value());
         for (Index index : table.indexes()) {
             if (index.isGlobal() && index.state() != Index.State.DELETING) {
-                add(index.keyspace(), index.throughput().warm(), index.name());
+                add(index.keyspace(), index.throughput().warm(), isLargeFill, index.name());
             }
         }
     }
 
-    private void add(KeyspaceId keyspace, WarmThroughput warm, String name) {
+    private void add(KeyspaceId keyspace, WarmThroughput warm, boolean isLargeFill, String name) {
         double needed =
                 Math.max(
                         warm.readUnits() / limits.splitReadUnits(),
                         warm.writeUnits() / limits.splitWriteUnits());
-        int parts = (int) Math.min(Math.ceil(needed), state.nodes().size());
+        int nodes = state.nodes().size();
+        int parts = isLargeFill ? nodes : (int) Math.min(Math.ceil(needed), nodes);
         if (parts < 2) {
             return;
         }
@@ -79,7 +95,12 @@ final class WarmSplits {
         }
         // Boundaries from earlier splits count, wherever they are.
         int lacking = parts - holders.size();
-        String reason = "the warm throughput of " + name + " needs " + parts + " partitions";
+        String reason =
+                (isLargeFill ? "filling " : "the warm throughput of ")
+                        + name
+                        + " needs "
+                        + parts
+                        + " partitions";
         for (PartitionEntry holder : holders) {
             List<Bytes> inside =
                     cuts.stream()
