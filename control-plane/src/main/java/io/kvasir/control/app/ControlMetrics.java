@@ -8,6 +8,7 @@ import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
+import io.kvasir.control.service.Servers;
 import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.v1.HealthReport;
@@ -28,7 +29,8 @@ final class ControlMetrics {
             LiveCluster cluster,
             Reconciler reconciler,
             ControlStateMachine stateMachine,
-            ReplicatedLog log) {
+            ReplicatedLog log,
+            Servers servers) {
         Gauge.builder("kvasir.control.leading", log, each -> each.leadership().ready() ? 1 : 0)
                 .description("1 on the control plane leader, else 0")
                 .register(meters);
@@ -49,7 +51,7 @@ final class ControlMetrics {
                     .register(meters);
         }
         plan(meters, reconciler);
-        Gauge.builder("kvasir.cluster.health", cluster, each -> health(each, reconciler))
+        Gauge.builder("kvasir.cluster.health", cluster, each -> health(each, reconciler, servers))
                 .description("0 healthy, 1 degraded, 2 unavailable; NaN on followers")
                 .register(meters);
         Gauge.builder("kvasir.raft.commit.index", log, each -> each.status().commitIndex())
@@ -134,9 +136,13 @@ final class ControlMetrics {
         return count;
     }
 
-    private static double health(LiveCluster cluster, Reconciler reconciler) {
+    private static double health(LiveCluster cluster, Reconciler reconciler, Servers servers) {
         return cluster.isLeading()
-                ? ClusterHealth.of(cluster.snapshot(), reconciler.limits()).getVerdictValue()
+                ? ClusterHealth.of(
+                                        cluster.snapshot(),
+                                        reconciler.limits(),
+                                        servers.routerProblems())
+                                .getVerdictValue()
                         - HealthReport.Verdict.HEALTHY_VALUE
                 : Double.NaN;
     }

@@ -258,7 +258,12 @@ public final class ControlPlane implements AutoCloseable {
         }
         new DiskSpace(config.data()).bind(parts.meters());
         ControlMetrics.bind(
-                parts.meters(), parts.cluster(), reconciler, parts.stateMachine(), parts.log());
+                parts.meters(),
+                parts.cluster(),
+                reconciler,
+                parts.stateMachine(),
+                parts.log(),
+                parts.servers());
         ControlMetrics.bindNodesWanted(parts.meters(), parts.cluster(), config.replicationFactor());
         AdminServer admin = admin(parts, console, closing);
         closing.add(publisher);
@@ -315,12 +320,15 @@ public final class ControlPlane implements AutoCloseable {
                         parts.config().id(),
                         parts.peers().stream().map(Peer::id).toList(),
                         () ->
-                                ClusterHealth.of(parts.cluster().snapshot(), reconciler.limits())
+                                ClusterHealth.of(
+                                                parts.cluster().snapshot(),
+                                                reconciler.limits(),
+                                                parts.servers().routerProblems())
                                         .toBuilder()
                                         .addAllServers(parts.servers().list())
                                         .build(),
                         System::nanoTime);
-        parts.servers().listRouters(parts.routers()::routers);
+        parts.servers().listRouters(parts.routers()::routers, parts.routers()::problems);
         return new Console(
                 parts.gate(),
                 documents,

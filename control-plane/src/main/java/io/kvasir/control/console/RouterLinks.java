@@ -21,14 +21,17 @@ import io.kvasir.proto.internal.v1.ConsoleResult;
 import io.kvasir.proto.internal.v1.RouterLinkGrpc;
 import io.kvasir.proto.internal.v1.RouterMessage;
 import io.kvasir.proto.internal.v1.RouterReport;
+import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ServerInfo;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -91,6 +94,16 @@ public final class RouterLinks
 
     public List<ServerInfo> routers() {
         return reports().stream().map(RouterReport::getServer).toList();
+    }
+
+    /// The problems that running routers report, one of each kind.
+    public Collection<HealthProblem> problems() {
+        Map<String, HealthProblem> byCode = new TreeMap<>();
+        reports().stream()
+                .filter(report -> report.getServer().getAlive())
+                .flatMap(report -> report.getProblemsList().stream())
+                .forEach(problem -> byCode.putIfAbsent(problem.getCode(), problem));
+        return byCode.values();
     }
 
     /// The latest report of each router, by name.

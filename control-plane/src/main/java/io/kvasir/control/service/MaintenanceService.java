@@ -47,7 +47,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         asLeader(
                 reply,
                 () ->
-                        ClusterHealth.of(cluster.snapshot(), limits).toBuilder()
+                        ClusterHealth.of(cluster.snapshot(), limits, servers.routerProblems())
+                                .toBuilder()
                                 .addAllServers(servers.list())
                                 .build());
     }

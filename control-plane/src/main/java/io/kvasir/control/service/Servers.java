@@ -16,9 +16,11 @@ import io.kvasir.proto.internal.v1.InspectRequest;
 import io.kvasir.proto.internal.v1.InspectionGrpc;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
+import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +41,7 @@ public final class Servers {
     private final ChannelCredentials credentials;
     private final Map<String, ServerInfo> peers = new ConcurrentHashMap<>();
     private volatile Supplier<List<ServerInfo>> routers = List::of;
+    private volatile Supplier<Collection<HealthProblem>> problems = List::of;
 
     public Servers(
             LiveCluster cluster,
@@ -59,9 +62,15 @@ public final class Servers {
         return heartbeats;
     }
 
-    /// Sets the source of the connected routers.
-    public void listRouters(Supplier<List<ServerInfo>> connected) {
+    /// Sets the source of the connected routers, and of the problems that they report.
+    public void listRouters(
+            Supplier<List<ServerInfo>> connected, Supplier<Collection<HealthProblem>> reported) {
         routers = connected;
+        problems = reported;
+    }
+
+    public Collection<HealthProblem> routerProblems() {
+        return problems.get();
     }
 
     /// @param described empty if the control plane did not respond

@@ -16,6 +16,7 @@ import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.replication.ReplicaStatus;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +42,9 @@ public final class ClusterHealth {
     }
 
     /// @param snapshot that of the control plane's leader
-    public static HealthReport of(ClusterSnapshot snapshot, PlacementLimits limits) {
+    /// @param reported the problems that routers see
+    public static HealthReport of(
+            ClusterSnapshot snapshot, PlacementLimits limits, Collection<HealthProblem> reported) {
         ClusterHealth health = new ClusterHealth(snapshot, limits);
         health.checkServers();
         if (snapshot.state().isRecoverable()) {
@@ -56,6 +59,7 @@ public final class ClusterHealth {
             health.checkPartitions();
         }
         health.checkRegions();
+        health.problems.addAll(reported);
         return HealthReports.of(health.problems);
     }
 

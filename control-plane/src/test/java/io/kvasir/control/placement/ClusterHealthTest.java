@@ -127,7 +127,8 @@ class ClusterHealthTest {
                 ClusterHealth.of(
                         new ClusterSnapshot(
                                 now.state(), observed, now.nowNanos(), now.silenceMax(), now.now()),
-                        LIMITS);
+                        LIMITS,
+                        List.of());
         assertThat(report.getProblemsList())
                 .extracting(HealthProblem::getCode)
                 .containsExactly(codes);

@@ -47,7 +47,7 @@ class StretchedClusterTest {
         cluster.silence(5);
         settle();
         requireOneReplicaPerRegion();
-        assertThat(ClusterHealth.of(cluster.snapshot(), LIMITS).getProblemsList())
+        assertThat(ClusterHealth.of(cluster.snapshot(), LIMITS, List.of()).getProblemsList())
                 .extracting(HealthProblem::getCode)
                 .containsExactly("node-down", "under-replicated", "region-down", "outside-regions");
     }
