@@ -47,6 +47,17 @@ public final class Jobs {
         return isNew;
     }
 
+    /// Stores a fact as a job that has ended, unless it exists.
+    public void record(String kind, String id) {
+        store.put(
+                Job.revised(
+                        StoredJob.newBuilder()
+                                .setKind(kind)
+                                .setId(id)
+                                .setCreatedMillis(clock.millis())),
+                "");
+    }
+
     public Optional<Job> get(String kind, String id) {
         return store.get(kind, id);
     }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /// The copies of clusters' partition maps in an archive, from which lost control planes are
 /// rebuilt.
 public final class MapCopies {
-    private static final String ROOT = "maps/";
+    public static final String ROOT = "maps/";
     private static final Pattern NAME = Pattern.compile("maps/[0-9a-f]{16}/[0-9a-f]{16}");
     private static final int COPIES_MAX = 3;
 

@@ -41,6 +41,16 @@ public final class DirectoryObjectStore implements ObjectStore {
         this.root = root.toAbsolutePath().normalize();
     }
 
+    /// Whether the directory is missing or empty, as the mount point of an absent volume is. A
+    /// store that has been written to never is.
+    public boolean isBare() throws IOException {
+        try (Stream<Path> children = Files.list(root)) {
+            return children.allMatch(child -> child.endsWith("lost+found"));
+        } catch (NoSuchFileException e) {
+            return true;
+        }
+    }
+
     @Override
     public void put(String key, byte[] content) throws IOException {
         Path target = resolve(ObjectKeys.check(key));
