@@ -170,6 +170,31 @@ class BackupsIT {
     }
 
     @Test
+    void restoreByNameNeverTakesTheTableOfAnotherCluster() {
+        createWithRecovery("Shared");
+        put("Shared", item("own", "1", 1));
+        try (EphemeralCluster other = EphemeralCluster.builder().archive(location).start();
+                KvasirClient second = connect(other)) {
+            second.createTable("Shared", KEYS);
+            RestoreSource byName =
+                    RestoreSource.newBuilder()
+                            .setTable("Shared")
+                            .setTimeMs(backups.describeRecovery("Shared").getWindows(0).getToMs())
+                            .build();
+            assertRejected(
+                    ErrorCode.RECOVERY_UNAVAILABLE,
+                    () -> second.backups().restore(byName, "Foreign"));
+        }
+    }
+
+    @Test
+    void recoveryKeepsItsPeriodWhenSwitchedOffAndOn() {
+        createWithRecovery("Switched");
+        backups.disableRecovery("Switched");
+        assertThat(backups.enableRecovery("Switched", 0).getDays()).isEqualTo(7);
+    }
+
+    @Test
     void writesAndDeletionSurviveAnArchiveOutage() throws IOException {
         Path obstacle =
                 Files.createDirectories(directory.resolve("archive/recovery"))

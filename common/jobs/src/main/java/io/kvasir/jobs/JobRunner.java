@@ -1,5 +1,7 @@
 package io.kvasir.jobs;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.kvasir.model.error.RequestFailedException;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +28,8 @@ public final class JobRunner implements AutoCloseable {
     private static final int PROMPT_JOBS = 3;
     private static final long HANDICAP_MILLIS_PER_JOB = 500;
     private static final long HANDICAP_MILLIS_MAX = 3000;
+    private static final long FAILURE_HANDICAP_MILLIS = 2 * POLL.toMillis();
+    private static final int FAILURES_MAX = 1000;
 
     private record Kind(JobHandler handler, int concurrencyMax, Semaphore slots) {
         /// A busy router leaves a due job to the others for this long, which spreads endless jobs.
@@ -39,6 +43,11 @@ public final class JobRunner implements AutoCloseable {
     private final Jobs jobs;
     private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
     private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
+
+    /// The revisions with which jobs last failed here.
+    private final Cache<String, String> failed =
+            CacheBuilder.newBuilder().maximumSize(FAILURES_MAX).build();
+
     private final Semaphore wakeUps = new Semaphore(0);
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("kvasir-job-", 0).factory());
@@ -51,6 +60,10 @@ public final class JobRunner implements AutoCloseable {
     /// @param concurrencyMax the number of jobs of this kind that this router runs at a time
     public void register(String kind, int concurrencyMax, JobHandler handler) {
         kinds.put(kind, new Kind(handler, concurrencyMax, new Semaphore(concurrencyMax)));
+    }
+
+    public Set<String> kinds() {
+        return Set.copyOf(kinds.keySet());
     }
 
     public void start() {
@@ -79,7 +92,8 @@ public final class JobRunner implements AutoCloseable {
     private void offer(Job job) {
         Kind kind = kinds.get(job.kind());
         if (kind == null
-                || !job.isDueAt(jobs.now().minusMillis(kind.handicapMillis()))
+                || !job.isDueAt(
+                        jobs.now().minusMillis(kind.handicapMillis() + failureHandicapMillis(job)))
                 || !kind.slots.tryAcquire()) {
             return;
         }
@@ -94,6 +108,14 @@ public final class JobRunner implements AutoCloseable {
         });
     }
 
+    /// The cause of a failure may lie in this router, so the others get the job first.
+    private long failureHandicapMillis(Job job) {
+        return job.stored().getFailedAttempts() > 1
+                        && job.stored().getRevision().equals(failed.getIfPresent(job.toString()))
+                ? FAILURE_HANDICAP_MILLIS
+                : 0;
+    }
+
     private void run(Lease lease, JobHandler handler) {
         Thread worker = Thread.currentThread();
         Future<?> renewals = threads.submit(() -> renew(lease, worker));
@@ -103,6 +125,9 @@ public final class JobRunner implements AutoCloseable {
         } finally {
             renewals.cancel(true);
             leases.remove(lease);
+        }
+        if (!lease.job().error().isEmpty()) {
+            failed.put(lease.job().toString(), lease.job().stored().getRevision());
         }
         // The job itself may be due before the next poll, or another may be waiting for its slot.
         long delayMillis = lease.job().stored().getDueMillis() - jobs.now().toEpochMilli();

@@ -8,8 +8,10 @@ import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.TableJobStore;
 import io.kvasir.jobs.backup.Backups;
+import io.kvasir.jobs.backup.MountedDirectory;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.router.dynamodb.Features;
 import io.kvasir.router.dynamodb.Operations;
 import io.kvasir.router.grpc.BackupsService;
@@ -22,6 +24,7 @@ import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.TableAdmin;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.settings.SettingsException;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Optional;
@@ -50,14 +53,16 @@ final class JobServices {
         JobClock clock = new JobClock(System::currentTimeMillis, System::nanoTime);
         Jobs jobs = new Jobs(new TableJobStore(core.data(), core.tables()), clock);
         try {
-            archives = parts.add(Archives.parse(config.jobs().archives()));
+            archives =
+                    parts.add(
+                            MountedDirectory.guard(Archives.parse(config.jobs().archives()), jobs));
             backups = parts.add(new Backups(core, data, archives, jobs, clock));
         } catch (InvalidArgumentException e) {
             throw new SettingsException(String.valueOf(e.getMessage()));
         }
         runner = new JobRunner(jobs);
         backups.start(runner, registry);
-        transfers = new Transfers(core, jobs, archives, backups.points());
+        transfers = new Transfers(core, jobs, archives, backups.points(), backups::parts);
         transfers.register(runner);
         tables = core.tables();
         region = config.dynamodb().region();
@@ -66,6 +71,18 @@ final class JobServices {
                 parts.add(
                         new MultiRegion(
                                 region, config.jobs().regions(), core, jobs, runner, registry));
+        for (String kind : runner.kinds()) {
+            Gauge.builder(
+                            "kvasir.jobs.running",
+                            runner,
+                            each ->
+                                    each.running().stream()
+                                            .filter(job -> job.kind().equals(kind))
+                                            .count())
+                    .tag("kind", kind)
+                    .description("Jobs that this router is running")
+                    .register(registry);
+        }
         // Closed first, so that no job outlives what it uses.
         parts.add(runner).start();
     }
@@ -80,6 +97,10 @@ final class JobServices {
 
     List<Job> running() {
         return runner.running();
+    }
+
+    List<HealthProblem> problems() {
+        return backups.problems();
     }
 
     Features features() {

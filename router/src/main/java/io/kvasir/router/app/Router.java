@@ -196,7 +196,7 @@ public final class Router implements AutoCloseable {
         HttpServer dynamodb = parts.add(startDynamoDb(shared));
         console.start(
                 core.controlPlane().all(),
-                new RouterReports(registry, own.server(), jobs::running));
+                new RouterReports(registry, own.server(), jobs::running, jobs::problems));
         var _ = core.cache().watch(map -> grpc.setServing(map.isComplete()));
         grpc.setServing(core.map().isComplete());
         return new Router(config, core, grpc, http, dynamodb, parts).logAddresses();

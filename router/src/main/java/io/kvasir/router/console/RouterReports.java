@@ -4,6 +4,7 @@ import io.kvasir.jobs.Job;
 import io.kvasir.proto.internal.v1.JobReport;
 import io.kvasir.proto.internal.v1.RouterReport;
 import io.kvasir.proto.internal.v1.Traffic;
+import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.router.metrics.RouterMetrics;
 import io.micrometer.core.instrument.Counter;
@@ -32,6 +33,7 @@ public final class RouterReports implements Supplier<RouterReport> {
     private final MeterRegistry registry;
     private final RouterReport identity;
     private final Supplier<List<Job>> jobs;
+    private final Supplier<List<HealthProblem>> problems;
     private IdentityHashMap<Meter, Reading> previous = new IdentityHashMap<>();
     private long previousNanos = System.nanoTime();
 
@@ -40,7 +42,12 @@ public final class RouterReports implements Supplier<RouterReport> {
         static final Reading NONE = new Reading(0, Map.of());
     }
 
-    public RouterReports(MeterRegistry registry, ServerInfo server, Supplier<List<Job>> jobs) {
+    public RouterReports(
+            MeterRegistry registry,
+            ServerInfo server,
+            Supplier<List<Job>> jobs,
+            Supplier<List<HealthProblem>> problems) {
+        this.problems = problems;
         this.registry = registry;
         this.identity = RouterReport.newBuilder().setServer(server).build();
         this.jobs = jobs;
@@ -69,6 +76,7 @@ public final class RouterReports implements Supplier<RouterReport> {
         long nowNanos = System.nanoTime();
         RouterReport.Builder report =
                 identity.toBuilder()
+                        .addAllProblems(problems.get())
                         .setPeriodMs(TimeUnit.NANOSECONDS.toMillis(nowNanos - previousNanos));
         previous = current;
         previousNanos = nowNanos;

@@ -43,7 +43,8 @@ final class LocalEndpoint implements AutoCloseable {
                             null,
                             new Jobs(new MemoryJobStore(), InstantSource.system()),
                             Archives.NONE,
-                            null),
+                            null,
+                            _ -> 1),
                     null,
                     null);
 

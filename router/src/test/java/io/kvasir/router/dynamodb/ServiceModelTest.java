@@ -47,7 +47,7 @@ class ServiceModelTest {
             Map.ofEntries(
                     Map.entry(
                             "ExportTableToPointInTime.FilterSpecification unknown",
-                            "it is newer than the model, and must be rejected"),
+                            "it is newer than the model"),
                     Map.entry(
                             "CreateTable.AttributeDefinitions required",
                             "DynamoDB requires it, the model no longer does"),

@@ -38,10 +38,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -54,6 +56,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.ExportDescription;
 import software.amazon.awssdk.services.dynamodb.model.ExportTableToPointInTimeRequest;
+import software.amazon.awssdk.services.dynamodb.model.FilterSpecification;
 import software.amazon.awssdk.services.dynamodb.model.ImportConflictException;
 import software.amazon.awssdk.services.dynamodb.model.ImportNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.ImportTableDescription;
@@ -162,6 +165,122 @@ class TransferIT {
     }
 
     @Test
+    void filteredExportsEqualReadsWithTheSameExpressions() throws Exception {
+        bucket.put("filtered/1.csv", "id,v,secret\n1,a,x\n2,a,y\n3,b,z\n".getBytes(UTF_8));
+        imported(request("Filtered", "filtered/", "CSV"));
+        var full = recoverable("Filtered");
+        var byValue =
+                FilterSpecification.builder()
+                        .filterExpression("v = :v")
+                        .projectionExpression("#v")
+                        .expressionAttributeNames(Map.of("#v", "v"))
+                        .expressionAttributeValues(Map.of(":v", AttributeValue.fromS("a")))
+                        .build();
+
+        ExportDescription first =
+                exported(full.copy(export -> export.filterSpecification(byValue)));
+        assertThat(first.filterSpecification()).isEqualTo(byValue);
+        assertThat(records(first))
+                .map(JsonNode::toString)
+                .containsExactly(
+                        "{\"Item\":{\"v\":{\"S\":\"a\"}}}", "{\"Item\":{\"v\":{\"S\":\"a\"}}}");
+        var byKey =
+                FilterSpecification.builder()
+                        .keyConditionExpression("id = :id")
+                        .expressionAttributeValues(Map.of(":id", AttributeValue.fromN("3")))
+                        .build();
+        assertThat(records(exported(full.copy(export -> export.filterSpecification(byKey)))))
+                .map(record -> record.at("/Item/secret/S").asText())
+                .containsExactly("z");
+        assertThat(
+                        records(
+                                exported(
+                                        full.copy(export ->
+                                                export.filterSpecification(filter ->
+                                                        filter.filterExpression(
+                                                                "attribute_exists(absent)"))))))
+                .isEmpty();
+
+        for (String statement :
+                List.of(
+                        "DELETE FROM Filtered WHERE id=1",
+                        "UPDATE Filtered SET v='b' WHERE id=2",
+                        "UPDATE Filtered SET v='a' WHERE id=3")) {
+            client.executeStatement(execute -> execute.statement(statement));
+        }
+        assertThat(
+                        records(
+                                exported(
+                                        full.copy(export ->
+                                                export.filterSpecification(byValue)
+                                                        .exportType("INCREMENTAL_EXPORT")
+                                                        .incrementalExportSpecification(period ->
+                                                                period.exportFromTime(
+                                                                        first.exportTime()))))))
+                .noneMatch(record -> record.toString().contains("secret"))
+                .map(record -> record.at("/Keys/id/N").asText())
+                .containsExactlyInAnyOrder("1", "3");
+
+        assertThatThrownBy(() ->
+                        exported(
+                                full.copy(export ->
+                                        export.filterSpecification(
+                                                byKey.copy(filter ->
+                                                        filter.filterExpression("id > :id"))))))
+                .hasMessageContaining("non-primary key attributes");
+        assertThatThrownBy(() ->
+                        exported(
+                                full.copy(export ->
+                                        export.filterSpecification(
+                                                filter -> filter.filterExpression("")))))
+                .hasMessageContaining("can not be empty");
+    }
+
+    @Test
+    void largeImportAndExportAreDividedWithoutLossOrRepeats() throws Exception {
+        Random random = new Random(1);
+        for (int object = 0; object < 4; object++) {
+            StringBuilder csv = new StringBuilder("id,v\n");
+            for (int i = 0; i < 25; i++) {
+                byte[] noise = new byte[110_000];
+                random.nextBytes(noise);
+                csv.append(object * 25 + i)
+                        .append(',')
+                        .append(Base64.getEncoder().encodeToString(noise))
+                        .append('\n');
+            }
+            bucket.put("large/" + object, csv.toString().getBytes(UTF_8));
+        }
+        assertThat(imported(request("Large", "large/", "CSV")).importedItemCount()).isEqualTo(100);
+
+        ExportDescription export = exported(recoverable("Large"));
+        assertThat(records(export))
+                .map(record -> record.at("/Item/id/N").asInt())
+                .hasSize(100)
+                .doesNotHaveDuplicates();
+        assertThat(bucket.list(export.exportManifest().replace("manifest-summary.json", "data/")))
+                .hasSize(2);
+    }
+
+    /// Enables recovery, and returns the request for a full export once there is a base.
+    private ExportTableToPointInTimeRequest recoverable(String table) {
+        client.updateContinuousBackups(update ->
+                update.tableName(table)
+                        .pointInTimeRecoverySpecification(
+                                recovery -> recovery.pointInTimeRecoveryEnabled(true)));
+        var request =
+                ExportTableToPointInTimeRequest.builder()
+                        .tableArn(table)
+                        .s3Bucket("local")
+                        .s3Prefix("of-" + table)
+                        .build();
+        await().atMost(WAIT)
+                .ignoreException(InvalidExportTimeException.class)
+                .until(() -> exported(request), Objects::nonNull);
+        return request;
+    }
+
+    @Test
     void importKeepsValidItemsAndReportsTheOthers() throws IOException {
         bucket.put(
                 "mixed/1.csv",
@@ -212,7 +331,7 @@ class TransferIT {
 
     @Test
     void importTakesAtMostOneFinishedExport() throws IOException {
-        String first = "mixed/AWSDynamoDB/01700000000000-0000000a/";
+        String first = "several/AWSDynamoDB/01700000000000-0000000a/";
         bucket.put(first + "_started", new byte[0]);
         bucket.put(first + "data/a.json", new byte[0]);
         assertThat(
@@ -220,8 +339,8 @@ class TransferIT {
                                 .failureMessage())
                 .contains("is not finished");
 
-        bucket.put("mixed/AWSDynamoDB/01700000000001-0000000b/data/b.json", new byte[0]);
-        assertThat(imported(request("Mixed", "mixed", "DYNAMODB_JSON")).failureMessage())
+        bucket.put("several/AWSDynamoDB/01700000000001-0000000b/data/b.json", new byte[0]);
+        assertThat(imported(request("Several", "several", "DYNAMODB_JSON")).failureMessage())
                 .contains("several exports");
 
         assertThat(imported(request("Empty", "nothing", "DYNAMODB_JSON")).failureCode()).isNull();
@@ -263,7 +382,8 @@ class TransferIT {
                             core,
                             jobs,
                             Archives.of(new Archive("a", store, Optional.empty())),
-                            null);
+                            null,
+                            _ -> 1);
             transfers.startImport(
                     request.build(),
                     Caller.anonymous("ImportTable", Deadline.after(1, TimeUnit.MINUTES)));
@@ -370,7 +490,7 @@ class TransferIT {
     }
 
     private InputStream verified(String key, String md5) throws Exception {
-        byte[] content = bucket.get(key, 1 << 20);
+        byte[] content = bucket.get(key, 16 << 20);
         assertThat(MessageDigest.getInstance("MD5").digest(content))
                 .asBase64Encoded()
                 .isEqualTo(md5);

@@ -7,6 +7,7 @@ import io.kvasir.archive.format.ArchiveVerifier;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.format.Cursor;
+import io.kvasir.archive.format.KeySelection;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
@@ -21,8 +22,10 @@ import io.kvasir.jobs.LeaseLostException;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.backup.BackupContext;
 import io.kvasir.jobs.backup.BackupJob;
+import io.kvasir.jobs.backup.CaptureJobs;
 import io.kvasir.jobs.backup.LiveTable;
 import io.kvasir.jobs.backup.OnDemandBackups;
+import io.kvasir.jobs.backup.RangeRestore;
 import io.kvasir.jobs.backup.RecoveryJob;
 import io.kvasir.jobs.backup.RestorePoints;
 import io.kvasir.model.Bytes;
@@ -67,7 +70,7 @@ import java.util.stream.IntStream;
 /// A simulation of the real backup jobs over several days. Transactions span a table with recovery
 /// and one without, while partitions split, merge and change leaders. Workers die, or pause until
 /// others have taken over, and the object store fails. Every restore must equal the history of the
-/// items at its version.
+/// items at its version. Scans, log copies and restores are divided into up to three jobs.
 public final class BackupRun extends TransactionScenario {
     private static final Table RECOVERED = table(1);
     private static final List<Table> TABLES = List.of(RECOVERED, table(2));
@@ -78,6 +81,8 @@ public final class BackupRun extends TransactionScenario {
     private static final int CLIENTS = 3;
     private static final int OPERATIONS = 6;
     private static final int OBJECT_BYTES = 400;
+    private static final int PARTS_MAX = 3;
+    private static final String RESTORE = "restore";
     private static final int WORK_PAUSE_MS_MAX = 2_000;
     private static final int DELAY_MS_MAX = 4;
     private static final Duration RULES_PAUSE_MAX = Duration.ofMillis(300);
@@ -92,7 +97,13 @@ public final class BackupRun extends TransactionScenario {
         private static final long serialVersionUID = 1L;
     }
 
-    private record Restored(RestorePoint point, Map<Bytes, List<Long>> items) {}
+    private record Restored(RestorePoint point, Map<Bytes, List<Long>> items) {
+        void put(ByteString key, ByteString item) {
+            items.put(
+                    range(point.getTable()).start().concat(ItemCodec.fromWire(key)),
+                    TransactingClient.values(ItemCodec.fromBytes(item)));
+        }
+    }
 
     private final SimulatedTables source = new SimulatedTables(this::delay);
     private final FaultPlan faults = nodeFaults(PHASES + 1, STEPS, usual -> usual);
@@ -101,6 +112,8 @@ public final class BackupRun extends TransactionScenario {
     private final RestorePoints points;
     private final List<Backup> backups = new ArrayList<>();
     private final List<Restored> restores = new ArrayList<>();
+    private final Map<Integer, Restored> filling = new TreeMap<>();
+    private int fills;
     private final List<String> violations = new ArrayList<>();
     private boolean isPaused;
     private boolean isDeleted;
@@ -131,7 +144,8 @@ public final class BackupRun extends TransactionScenario {
                         new Jobs(new MemoryJobStore(), clocks::now),
                         new TreeMap<>(Map.of(ARCHIVE, store)),
                         seed.random("names"),
-                        Duration.ofMillis(500));
+                        Duration.ofMillis(500),
+                        _ -> 1 + random.nextInt(PARTS_MAX));
         points = new RestorePoints(context);
     }
 
@@ -172,6 +186,22 @@ public final class BackupRun extends TransactionScenario {
             }
         }
 
+        /// The keyspace is the number of a restore.
+        @Override
+        public void fill(List<ItemRecord> records, Deadline deadline) {
+            for (ItemRecord record : records) {
+                delay();
+                Restored into =
+                        filling.get(
+                                GlobalKey.keyspaceOf(ItemCodec.fromWire(record.getKey())).value());
+                if (into == null) {
+                    throw new RequestFailedException(
+                            ErrorCode.PRECONDITION_FAILED, "the fill has ended");
+                }
+                into.put(record.getKey().substring(GlobalKey.KEYSPACE_BYTES), record.getItem());
+            }
+        }
+
         @Override
         public List<LoadOutcome> replicate(
                 long generation, List<ItemRecord> records, Deadline deadline) {
@@ -187,8 +217,8 @@ public final class BackupRun extends TransactionScenario {
     @Override
     protected void start() {
         super.start();
-        source.put(new LiveTable(RECOVERED, 1, 1, ARCHIVE, List.of(), ""));
-        source.put(new LiveTable(TABLES.getLast(), 1, 0, "", List.of(), ""));
+        source.put(new LiveTable(RECOVERED, 1, 1, ARCHIVE, List.of(), "", 0));
+        source.put(new LiveTable(TABLES.getLast(), 1, 0, "", List.of(), "", 0));
         repeat(RULES_PAUSE_MAX, () -> true, this::assignRules);
         RecoveryJob.wake(context.jobs(), source.find(RECOVERED.getName()).orElseThrow());
     }
@@ -233,6 +263,7 @@ public final class BackupRun extends TransactionScenario {
     protected void settle() {
         workUntil("clients finish", this::areClientsDone);
         super.settle();
+        workUntil("restores finish", filling::isEmpty);
         if (isDeleted) {
             workUntil("the deleted table is released", this::isFinished);
             return;
@@ -266,6 +297,7 @@ public final class BackupRun extends TransactionScenario {
         for (Backup backup : backups) {
             restore(RestoreSource.newBuilder().setBackupId(backup.getId()));
         }
+        workUntil("restores finish", filling::isEmpty);
         violations.addAll(ArchiveVerifier.verify(store, Optional.empty(), _ -> {}).problems());
         clocks.skip(Duration.ofDays(3));
         workUntil(
@@ -317,15 +349,41 @@ public final class BackupRun extends TransactionScenario {
     private void work() {
         for (Job job : context.jobs().due()) {
             JobHandler handler =
-                    job.kind().equals(BackupJob.KIND)
-                            ? new BackupJob(context)
-                            : new RecoveryJob(context);
+                    switch (job.kind()) {
+                        case BackupJob.KIND -> new BackupJob(context);
+                        case RecoveryJob.KIND -> new RecoveryJob(context);
+                        case RangeRestore.KIND -> new RangeRestore(context);
+                        case RESTORE -> this::superviseRestore;
+                        default -> new CaptureJobs(context);
+                    };
             attempt(() ->
                     context.jobs()
                             .acquire(job)
                             .ifPresent(lease -> lease.run(_ -> quietly(handler, lease))));
         }
         pause(WORK_PAUSE_MS_MAX);
+    }
+
+    /// Stands in for the restore job, which needs a control plane for its table.
+    private JobResult superviseRestore(Lease lease) {
+        int keyspace = Integer.parseInt(lease.job().id());
+        RangeRestore ranges = new RangeRestore(context);
+        if (filling.containsKey(keyspace)) {
+            var parts =
+                    ranges.advance(
+                            lease,
+                            filling.get(keyspace).point(),
+                            keyspace,
+                            1 + keyspace % PARTS_MAX);
+            if (!parts.failure().isEmpty() && filling.containsKey(keyspace)) {
+                violations.add("a restore failed: " + parts.failure());
+            } else if (!parts.isComplete()) {
+                return parts.again();
+            }
+            Optional.ofNullable(filling.remove(keyspace)).ifPresent(restores::add);
+        }
+        ranges.parts().delete(lease);
+        return JobResult.DELETED;
     }
 
     /// Retries after injected failures without logging them, and reports all others.
@@ -396,25 +454,28 @@ public final class BackupRun extends TransactionScenario {
         restore(wanted);
     }
 
-    /// Reads a state in several parts, as a restore does that other workers resume.
+    /// Starts jobs that restore a state, or reads it in several pieces as resumed jobs do.
     private RestorePoint restore(RestoreSource.Builder wanted) {
         RestorePoint point = points.resolve(wanted.build());
-        TreeMap<Bytes, List<Long>> items = new TreeMap<>();
-        ByteString after = ByteString.EMPTY;
+        Restored restored = new Restored(point, new TreeMap<>());
+        if (chance(0.4)) {
+            filling.put(++fills, restored);
+            context.jobs().create(RESTORE, Integer.toString(fills), point);
+            return point;
+        }
+        KeySelection rest = KeySelection.ALL;
         for (boolean hasMore = true; hasMore; ) {
-            try (Cursor<ArchiveRecord> cursor = points.items(point, after)) {
+            try (Cursor<ArchiveRecord> cursor = points.items(point, rest)) {
                 while (cursor.hasNext() && chance(0.95)) {
                     ArchiveRecord item = cursor.next();
-                    after = item.getKey();
-                    items.put(
-                            range(point.getTable()).start().concat(ItemCodec.fromWire(after)),
-                            TransactingClient.values(ItemCodec.fromBytes(item.getItem())));
+                    rest = rest.startingAfter(item.getKey());
+                    restored.put(item.getKey(), item.getItem());
                 }
                 hasMore = cursor.hasNext();
             }
         }
-        simulation.trace("restored " + point.getVersion() + " " + items.values());
-        restores.add(new Restored(point, items));
+        simulation.trace("restored " + point.getVersion() + " " + restored.items().values());
+        restores.add(restored);
         return point;
     }
 

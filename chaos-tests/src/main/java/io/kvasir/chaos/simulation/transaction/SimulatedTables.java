@@ -108,7 +108,8 @@ final class SimulatedTables implements SourceTables {
                                     old.days(),
                                     old.archive(),
                                     holds,
-                                    ""));
+                                    "",
+                                    0));
                 });
     }
 

@@ -1,14 +1,17 @@
 package io.kvasir.archive.format;
 
+import com.google.common.hash.Hashing;
 import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.v1.Backup;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -23,6 +26,8 @@ public final class BackupCatalog {
     private static final Pattern ID = Pattern.compile("\\d{14}-[0-9a-f]{8}");
     private static final Pattern ENTRY =
             Pattern.compile("(" + ID + ")/(?:manifest|complete|deleted-([0-9a-f]{16}))");
+    private static final Pattern LABEL =
+            Pattern.compile("(" + ID + ")/of-([0-9a-f]{16})-([0-9a-f]{16})");
     private static final Duration TOMBSTONE_LIFETIME = Duration.ofDays(7);
 
     private final BackupStore archive;
@@ -45,13 +50,53 @@ public final class BackupCatalog {
 
     /// Returns the ids of the complete backups, oldest first.
     public List<String> ids() {
-        List<Matcher> entries = entries();
-        SortedSet<String> ids = new TreeSet<>();
-        entries.forEach(entry -> ids.add(entry.group(1)));
-        entries.stream()
-                .filter(entry -> entry.group(2) != null)
-                .forEach(entry -> ids.remove(entry.group(1)));
-        return List.copyOf(ids);
+        return ids("", "");
+    }
+
+    /// Like [#ids()], without the backups whose labels show another table or name. Backups of
+    /// earlier releases have no label, so the caller must still compare the manifests.
+    ///
+    /// @param table empty for any
+    /// @param name empty for any
+    public List<String> ids(String table, String name) {
+        return listing().ids(table, name);
+    }
+
+    /// One listing of the archive's backups.
+    public Listing listing() {
+        return new Listing(archive.list(ROOT));
+    }
+
+    /// The names of all backups' manifests, markers and labels.
+    public static final class Listing {
+        private final SortedSet<String> ids = new TreeSet<>();
+        private final List<Matcher> labels;
+
+        private Listing(List<String> names) {
+            List<Matcher> entries = matches(ENTRY, names);
+            labels = matches(LABEL, names);
+            entries.forEach(entry -> ids.add(entry.group(1)));
+            entries.stream()
+                    .filter(entry -> entry.group(2) != null)
+                    .forEach(entry -> ids.remove(entry.group(1)));
+        }
+
+        /// See [BackupCatalog#ids(String, String)].
+        public List<String> ids(String table, String name) {
+            SortedSet<String> found = new TreeSet<>(ids);
+            String tableHash = hash(table);
+            String nameHash = hash(name);
+            labels.stream()
+                    .filter(label ->
+                            (!table.isEmpty() && !label.group(2).equals(tableHash))
+                                    || (!name.isEmpty() && !label.group(3).equals(nameHash)))
+                    .forEach(label -> found.remove(label.group(1)));
+            return List.copyOf(found);
+        }
+    }
+
+    private static String hash(String text) {
+        return BackupStore.hex(Hashing.sha256().hashString(text, StandardCharsets.UTF_8).asLong());
     }
 
     /// @throws CorruptArchiveException if the backup's manifest is corrupt or lost
@@ -73,8 +118,10 @@ public final class BackupCatalog {
 
     /// Returns the names of the absent manifests of incomplete backups that have data.
     List<String> absentManifests() {
-        SortedSet<String> ids = new TreeSet<>();
-        archive.list(DATA).forEach(name -> ids.add(name.split("/", 2)[0]));
+        Set<String> ids = new TreeSet<>();
+        archive.directories(DATA).stream()
+                .filter(id -> isId(id) && !archive.listFirst(DATA + id + "/", 1).isEmpty())
+                .forEach(ids::add);
         entries().forEach(entry -> ids.remove(entry.group(1)));
         return ids.stream().filter(BackupCatalog::isId).map(BackupCatalog::manifestName).toList();
     }
@@ -86,6 +133,13 @@ public final class BackupCatalog {
     /// The marker distinguishes a lost manifest from one that was never written.
     public void commit(BackupManifest manifest) {
         String id = manifest.getBackup().getId();
+        archive.mark(
+                ROOT
+                        + id
+                        + "/of-"
+                        + hash(manifest.getBackup().getTable().getName())
+                        + "-"
+                        + hash(manifest.getBackup().getName()));
         archive.put(manifestName(id), manifest);
         archive.mark(markerName(id));
     }
@@ -127,6 +181,9 @@ public final class BackupCatalog {
     private void purge(String id) {
         archive.delete(markerName(id));
         archive.delete(manifestName(id));
+        archive.list(ROOT + id + "/").stream()
+                .filter(name -> name.startsWith("of-"))
+                .forEach(name -> archive.delete(ROOT + id + "/" + name));
         archive.deleteAll(DATA + id + "/");
     }
 
@@ -139,7 +196,11 @@ public final class BackupCatalog {
     }
 
     private List<Matcher> entries() {
-        return archive.list(ROOT).stream().map(ENTRY::matcher).filter(Matcher::matches).toList();
+        return matches(ENTRY, archive.list(ROOT));
+    }
+
+    private static List<Matcher> matches(Pattern pattern, List<String> names) {
+        return names.stream().map(pattern::matcher).filter(Matcher::matches).toList();
     }
 
     private static String markerName(String id) {

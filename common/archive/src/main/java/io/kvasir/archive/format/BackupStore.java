@@ -31,6 +31,7 @@ public final class BackupStore {
     private static final int CHECKSUM_BYTES = 32;
     private static final int CONTENT_BYTES_MAX = 256 << 20;
     private static final int ZSTD_LEVEL = 1;
+    private static final int DELETIONS_PER_LISTING = 10_000;
     private static final int OBJECT_BYTES = 4 << 20;
 
     private final ObjectStore store;
@@ -138,7 +139,11 @@ public final class BackupStore {
     }
 
     void deleteAll(String directory) {
-        list(directory).forEach(name -> delete(directory + name));
+        List<String> names;
+        do {
+            names = listFirst(directory, DELETIONS_PER_LISTING);
+            names.forEach(name -> delete(directory + name));
+        } while (names.size() == DELETIONS_PER_LISTING);
     }
 
     private byte[] frame(String name, byte[] object) {

@@ -41,6 +41,12 @@ public final class DataWriter {
         return files.stream().mapToLong(ArchiveFile::getStoredBytes).sum();
     }
 
+    /// Estimates the uncompressed size of the records, for dividing work.
+    public static long estimatedBytes(List<ArchiveFile> files) {
+        return storedBytes(files)
+                + RECORD_OVERHEAD_BYTES * files.stream().mapToLong(ArchiveFile::getRecords).sum();
+    }
+
     public void add(ArchiveRecord record) {
         buffer.add(record);
         bufferedBytes += record.getSerializedSize() + RECORD_OVERHEAD_BYTES;

@@ -42,7 +42,7 @@ final class FallbackCursor extends AbstractIterator<ArchiveRecord>
                     return endOfData();
                 }
                 ArchiveRecord record = current.next();
-                rest = new KeySelection(record.getKey(), rest.prefixes());
+                rest = rest.startingAfter(record.getKey());
                 return record;
             } catch (CorruptArchiveException damage) {
                 close();

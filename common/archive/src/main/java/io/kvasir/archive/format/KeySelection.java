@@ -8,19 +8,19 @@ import java.util.List;
 /// The keys that a reader wants. Objects that cannot hold any of them are not fetched.
 ///
 /// @param after the exclusive start; empty for the first key
+/// @param before the exclusive end; empty for none
 /// @param prefixes key prefixes that include the hash; empty for all keys
-public record KeySelection(ByteString after, List<ByteString> prefixes) {
-    public static final KeySelection ALL = startingAfter(ByteString.EMPTY);
+public record KeySelection(ByteString after, ByteString before, List<ByteString> prefixes) {
+    public static final KeySelection ALL = withPrefixes(List.of());
 
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    public static KeySelection startingAfter(ByteString key) {
-        return new KeySelection(key, List.of());
+    public static KeySelection withPrefixes(List<ByteString> prefixes) {
+        return new KeySelection(ByteString.EMPTY, ByteString.EMPTY, prefixes);
     }
 
-    /// Estimates the share of a table up to a key, from 0 to 1. Hashes are uniform.
-    public static double fraction(ByteString key) {
-        return (double) (hash(key) >>> 11) / (1L << 53);
+    public KeySelection startingAfter(ByteString key) {
+        return new KeySelection(key, before, prefixes);
     }
 
     static long hash(ByteString key) {
@@ -29,11 +29,13 @@ public record KeySelection(ByteString after, List<ByteString> prefixes) {
 
     boolean contains(ByteString key) {
         return ORDER.compare(key, after) > 0
+                && (before.isEmpty() || ORDER.compare(key, before) < 0)
                 && (prefixes.isEmpty() || prefixes.stream().anyMatch(key::startsWith));
     }
 
     boolean overlaps(ArchiveFile file) {
         return Long.compareUnsigned(hash(after), file.getHashMax()) <= 0
+                && (before.isEmpty() || Long.compareUnsigned(file.getHashMin(), hash(before)) <= 0)
                 && (prefixes.isEmpty()
                         || prefixes.stream().anyMatch(prefix -> covers(file, hash(prefix))));
     }

@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
+import com.google.protobuf.ByteString;
 import io.kvasir.archive.store.ObjectKeys;
 import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.ExportPart;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ExportState;
+import io.kvasir.proto.internal.v1.HashRange;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -26,7 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The objects of an export, as DynamoDB names and writes them. Keys and contents depend only on
-/// the export and the file number, so a repeated write changes nothing.
+/// the export, the range and the file number, so a repeated write changes nothing.
 public final class ExportLayout {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final DateTimeFormatter TIME =
@@ -67,7 +70,7 @@ public final class ExportLayout {
                             + reserved.group()
                             + "', which is reserved for backups");
         }
-        ObjectKeys.check(example.dataKey(0));
+        ObjectKeys.check(example.dataKey(HashRange.getDefaultInstance(), 0));
         ObjectKeys.check(example.summaryKey());
     }
 
@@ -83,26 +86,37 @@ public final class ExportLayout {
         store.put(key("_started"), new byte[0]);
     }
 
-    /// Stores a data file. The first has the number 0.
-    public void write(ObjectStore store, int number, ExportFile file) throws IOException {
-        store.put(dataKey(number), file.finish());
+    /// Stores a data file. The first of each range has the number 0.
+    public ExportPart.File write(ObjectStore store, HashRange range, int number, ExportFile file)
+            throws IOException {
+        byte[] content = file.finish();
+        store.put(dataKey(range, number), content);
+        return ExportPart.File.newBuilder()
+                .setRecords(file.records())
+                .setMd5(ByteString.copyFrom(md5(content)))
+                .build();
     }
 
     /// Stores the manifests, the summary last: readers take it as the sign of a complete export.
-    public void finish(ObjectStore store, ExportState export, Instant start, Instant end)
+    public void finish(
+            ObjectStore store,
+            ExportState export,
+            List<ExportPart> parts,
+            Instant start,
+            Instant end)
             throws IOException {
         StringBuilder lines = new StringBuilder();
-        for (int i = 0; i < export.getFileRecordsCount(); i++) {
-            // Reading the files back keeps their checksums out of the job state, whose size is
-            // limited.
-            byte[] md5 = md5(store.get(dataKey(i), OBJECT_BYTES_MAX));
-            lines.append(
-                            JSON.createObjectNode()
-                                    .put("itemCount", export.getFileRecords(i))
-                                    .put("md5Checksum", Base64.getEncoder().encodeToString(md5))
-                                    .put("etag", HexFormat.of().formatHex(md5))
-                                    .put("dataFileS3Key", dataKey(i)))
-                    .append('\n');
+        for (ExportPart part : parts) {
+            for (int i = 0; i < part.getFilesCount(); i++) {
+                byte[] md5 = part.getFiles(i).getMd5().toByteArray();
+                lines.append(
+                                JSON.createObjectNode()
+                                        .put("itemCount", part.getFiles(i).getRecords())
+                                        .put("md5Checksum", Base64.getEncoder().encodeToString(md5))
+                                        .put("etag", HexFormat.of().formatHex(md5))
+                                        .put("dataFileS3Key", dataKey(part.getRange(), i)))
+                        .append('\n');
+            }
         }
         writeManifest(store, "manifest-files", lines.toString());
         writeManifest(store, "manifest-summary", summary(export, start, end).toString());
@@ -211,13 +225,14 @@ public final class ExportLayout {
         return root + id + "/" + name;
     }
 
-    private String dataKey(int number) {
+    private String dataKey(HashRange range, int number) {
+        String seed = id + "/" + number + (range.getIndex() == 0 ? "" : "/" + range.getIndex());
         String name =
                 "data/"
                         + BaseEncoding.base32()
                                 .lowerCase()
                                 .omitPadding()
-                                .encode(md5((id + "/" + number).getBytes(UTF_8)))
+                                .encode(md5(seed.getBytes(UTF_8)))
                         + ".json.gz";
         return request.hasFromMillis() ? root + name : key(name);
     }

@@ -83,7 +83,7 @@ class ArchiveFormatTest {
     void namesEachCorruptTruncatedOrSwappedObject() throws IOException {
         writeSample(plain);
         byte[] other = objects.get(objects.list("tables/").getFirst().key(), Integer.MAX_VALUE);
-        for (String name : names("(backup|recovery|maps).*(?<!/complete)")) {
+        for (String name : names("(?!.*/of-)(backup|recovery|maps).*(?<!/complete)")) {
             byte[] intact = objects.get(name, Integer.MAX_VALUE);
             byte[] flipped = intact.clone();
             flipped[random.nextInt(flipped.length)] ^= 1;
@@ -285,7 +285,7 @@ class ArchiveFormatTest {
                         read(
                                 small.items(
                                         600,
-                                        KeySelection.startingAfter(
+                                        KeySelection.ALL.startingAfter(
                                                 ByteString.copyFromUtf8("200-long-key")))))
                 .containsExactlyElementsOf(expected.tailMap("200-long-key", false).values());
     }

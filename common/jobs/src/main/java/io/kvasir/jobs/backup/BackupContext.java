@@ -14,19 +14,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.LongToIntFunction;
 import java.util.random.RandomGenerator;
 
 /// The ports and tuning of backups.
 ///
 /// @param stores by archive name, the default first
 /// @param interval the time between two log segments
+/// @param parts the number of jobs for so many bytes
 public record BackupContext(
         SourceTables tables,
         BulkStorage storage,
         Jobs jobs,
         SequencedMap<String, BackupStore> stores,
         RandomGenerator random,
-        Duration interval) {
+        Duration interval,
+        LongToIntFunction parts) {
     long nowMs() {
         return jobs.now().toEpochMilli();
     }

@@ -1,6 +1,5 @@
 package io.kvasir.jobs.backup;
 
-import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.format.DataWriter;
@@ -14,9 +13,12 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.BackupJobState;
 import io.kvasir.proto.internal.v1.BackupManifest;
-import io.kvasir.proto.internal.v1.LogRecord;
+import io.kvasir.proto.internal.v1.CaptureTarget;
+import io.kvasir.proto.internal.v1.LogCopy;
+import io.kvasir.proto.internal.v1.ScanState;
 import io.kvasir.proto.v1.Backup;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,9 +31,11 @@ public final class BackupJob implements JobHandler {
     private static final int ATTEMPTS_MAX = 25;
 
     private final BackupContext context;
+    private final CaptureJobs captures;
 
     public BackupJob(BackupContext context) {
         this.context = context;
+        this.captures = new CaptureJobs(context);
     }
 
     @Override
@@ -40,8 +44,9 @@ public final class BackupJob implements JobHandler {
         BackupCatalog catalog = context.catalog(backup.getArchive());
         if (backup.getState() == Backup.State.CREATING) {
             try {
-                if (catalog.find(backup.getId()).isEmpty()) {
-                    write(lease, catalog);
+                Optional<JobResult> waiting = write(lease, catalog);
+                if (waiting.isPresent()) {
+                    return waiting.get();
                 }
             } catch (RequestFailedException | UncheckedIOException | CorruptArchiveException e) {
                 boolean isTrimmed =
@@ -59,8 +64,14 @@ public final class BackupJob implements JobHandler {
             }
         }
         context.tables().releaseHold(backup.getTable(), backup.getId(), lease.caller());
+        boolean wasScanning = captures.scans().delete(lease);
+        boolean wasCopying = captures.logs().delete(lease);
         if (backup.getState() != Backup.State.CREATING) {
             catalog.delete(backup.getId(), context.nowMs());
+            if (wasScanning || wasCopying) {
+                // A part may still store an object.
+                return JobResult.again(Lease.DURATION);
+            }
         }
         return backup.getState() == Backup.State.FAILED
                 ? JobResult.failed(backup.getError())
@@ -71,28 +82,47 @@ public final class BackupJob implements JobHandler {
         return job.state(BackupJobState.parser());
     }
 
-    private void write(Lease lease, BackupCatalog catalog) {
+    /// Continues the backup. Returns the job's result unless the backup is complete.
+    private Optional<JobResult> write(Lease lease, BackupCatalog catalog) {
         BackupJobState.Builder state = state(lease.job()).toBuilder();
         String id = state.getBackup().getId();
         // The cut that fixed the backup's version has already awaited the rules.
         TableCapture capture =
                 new TableCapture(
                         context,
-                        new LiveTable(state.getBackup().getTable(), 0, 0, "", List.of(id), ""),
+                        new LiveTable(state.getBackup().getTable(), 0, 0, "", List.of(id), "", 0),
                         lease);
-        while (!state.getScan().getComplete()) {
-            if (context.nowMs() - Versions.millis(state.getUndoTo())
-                    > context.interval().toMillis()) {
-                copyOldImages(capture, catalog, state);
+        CaptureTarget target = capture.target(state.getBackup().getArchive(), id);
+        // A copy that began before the scan ended must be followed by another, so it ends first.
+        if (!state.getScan().getComplete() && !state.hasUndoCopy()) {
+            CaptureJobs.Step<ScanState> scan = captures.scan(lease, target, state.getScan());
+            state.getBackupBuilder().setProgress(scan.state().getProgress());
+            if (scan.isComplete()) {
+                state.setScan(scan.state());
             }
-            state.setScan(
-                    capture.scan(
-                            state.getScan(),
-                            catalog.writer(id, state.getScan().getFilesList(), context.random())));
-            state.getBackupBuilder().setProgress(state.getScan().getProgress());
-            lease.checkpoint(state.build(), state.getScan().getProgress().getBytes(), 0);
+            lease.checkpoint(state.build(), scan.state().getProgress().getBytes(), 0);
+            if (!scan.isComplete()
+                    && context.nowMs() - Versions.millis(state.getUndoTo())
+                            <= context.interval().toMillis()) {
+                return Optional.of(scan.waiting().get());
+            }
         }
-        copyOldImages(capture, catalog, state);
+        if (state.getScan().getComplete() && catalog.find(id).isPresent()) {
+            return Optional.empty();
+        }
+        CaptureJobs.Step<LogCopy> undo = copyOldImages(capture, target, state, lease);
+        if (!undo.isComplete()) {
+            return Optional.of(undo.waiting().get());
+        }
+        if (!state.getScan().getComplete()) {
+            lease.checkpoint(state.build());
+            return Optional.of(JobResult.again(Duration.ZERO));
+        }
+        commit(state, lease, catalog);
+        return Optional.empty();
+    }
+
+    private static void commit(BackupJobState.Builder state, Lease lease, BackupCatalog catalog) {
         List<ArchiveFile> base = state.getScan().getFilesList();
         lease.check();
         catalog.commit(
@@ -110,22 +140,36 @@ public final class BackupJob implements JobHandler {
                         .build());
     }
 
-    private void copyOldImages(
-            TableCapture capture, BackupCatalog catalog, BackupJobState.Builder state) {
-        TableCapture.Moment moment = capture.closePresent(state.getUndoTo());
-        DataWriter writer =
-                catalog.writer(state.getBackup().getId(), state.getUndoList(), context.random());
-        List<ArchiveFile> files =
-                capture.copyLog(state.getUndoTo(), moment, BackupJob::oldImage, writer);
-        state.clearUndo().addAllUndo(files).setUndoTo(moment.version());
-    }
-
-    private static Optional<ByteString> oldImage(LogRecord change) {
-        if (!change.getOldImageRecorded()) {
-            throw new RequestFailedException(
-                    ErrorCode.TRIMMED,
-                    "the change log stopped recording old images during the backup");
+    private CaptureJobs.Step<LogCopy> copyOldImages(
+            TableCapture capture, CaptureTarget target, BackupJobState.Builder state, Lease lease) {
+        if (!state.hasUndoCopy() || state.getUndoCopy().getAfter() != state.getUndoTo()) {
+            state.setUndoCopy(
+                    capture.plan(
+                            state.getUndoTo(),
+                            capture.closePresent(state.getUndoTo()),
+                            state.getLogBytesPerMs()));
         }
-        return change.hasOldImage() ? Optional.of(change.getOldImage()) : Optional.empty();
+        CaptureJobs.Step<LogCopy> step =
+                captures.copy(
+                        lease,
+                        target,
+                        state.getUndoCopy(),
+                        copy -> lease.checkpoint(state.setUndoCopy(copy).build()));
+        if (step.isComplete()) {
+            LogCopy copy = step.state();
+            List<ArchiveFile> files =
+                    context.catalog(target.getArchive())
+                            .writer(
+                                    target.getBackupId(),
+                                    state.addAllUndo(copy.getFilesList()).getUndoList(),
+                                    context.random())
+                            .flush();
+            state.clearUndo()
+                    .addAllUndo(files)
+                    .setUndoTo(copy.getTo())
+                    .clearUndoCopy()
+                    .setLogBytesPerMs(CaptureJobs.bytesPerMs(copy));
+        }
+        return step;
     }
 }

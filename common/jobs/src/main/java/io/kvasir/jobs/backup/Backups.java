@@ -6,6 +6,7 @@ import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.JobClock;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.Parts;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -21,6 +22,7 @@ import io.kvasir.proto.v1.DeleteBackupRequest;
 import io.kvasir.proto.v1.DescribeBackupRequest;
 import io.kvasir.proto.v1.DescribeRecoveryRequest;
 import io.kvasir.proto.v1.DescribeRestoreRequest;
+import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListBackupsResponse;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
@@ -52,6 +54,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// The facade of backups and point-in-time recovery, with one method per call of
@@ -70,6 +73,11 @@ public final class Backups implements AutoCloseable {
     private static final int WRITERS_MAX = 3;
 
     private static final int READERS_MAX = 2;
+    private static final int PARENTS_MAX = 8;
+
+    private static final long PART_BYTES_MIN = 8L << 20;
+    private static final long PART_BYTES_MAX = 16L << 30;
+    private static final int PARTS_USEFUL_MIN = 6;
 
     private final RoutingCore core;
     private final DataPlane data;
@@ -82,6 +90,7 @@ public final class Backups implements AutoCloseable {
     private final BackupThreads threads = new BackupThreads();
     private final Semaphore itemRestores = new Semaphore(1, true);
     private long clockUpdatedNanos;
+    private volatile Supplier<List<HealthProblem>> problems = List::of;
 
     /// @param data enforces the callers' policies, for [#restoreItems]
     /// @param clock that of `jobs`, which this object keeps up to date
@@ -100,15 +109,26 @@ public final class Backups implements AutoCloseable {
                         jobs,
                         stores,
                         new SecureRandom(),
-                        INTERVAL);
+                        INTERVAL,
+                        this::parts);
         this.onDemand = new OnDemandBackups(context);
         this.points = new RestorePoints(context);
         this.restores = new RestoreJob(context, managed, points);
     }
 
+    /// The number of jobs for so many bytes. More than the cluster can run at once would gain
+    /// nothing, and each reads the archived changes that are not divided by range.
+    public int parts(long bytes) {
+        long useful = Math.max(PARTS_USEFUL_MIN, 2L * core.map().nodes().size());
+        long wanted = Math.min(Math.ceilDiv(bytes, PART_BYTES_MIN), useful);
+        return Math.clamp(
+                Math.max(wanted, Math.ceilDiv(bytes, PART_BYTES_MAX)), 1, Parts.COUNT_MAX);
+    }
+
     /// Starts the background work. Without an archive, it only reports how far recovery is behind.
     public void start(JobRunner runner, MeterRegistry registry) {
         BackupAges ages = new BackupAges(context, core::map, registry);
+        problems = ages::problems;
         threads.repeat(
                 "read the progress of recovery", Duration.ofSeconds(3), ages::refreshContinuous);
         if (context.stores().isEmpty()) {
@@ -116,7 +136,16 @@ public final class Backups implements AutoCloseable {
         }
         runner.register(BackupJob.KIND, WRITERS_MAX, new BackupJob(context));
         runner.register(RecoveryJob.KIND, WRITERS_MAX, new RecoveryJob(context));
-        runner.register(RestoreJob.KIND, READERS_MAX, restores);
+        runner.register(RestoreJob.KIND, PARENTS_MAX, restores);
+        CaptureJobs captures = new CaptureJobs(context);
+        RangeRestore ranges = new RangeRestore(context);
+        runner.register(CaptureJobs.SCAN_KIND, WRITERS_MAX, captures);
+        runner.register(CaptureJobs.LOG_KIND, WRITERS_MAX, captures);
+        runner.register(RangeRestore.KIND, READERS_MAX, ranges);
+        threads.repeat(
+                "delete abandoned jobs",
+                INTERVAL,
+                () -> Parts.deleteOrphans(context.jobs(), runner.kinds()));
         BackupWatcher watcher = new BackupWatcher(context, core::map);
         threads.repeat("read the cluster time", Duration.ofSeconds(1), this::updateClock);
         threads.repeat("start recovery jobs", Duration.ofMillis(200), watcher::wakeJobs);
@@ -133,6 +162,11 @@ public final class Backups implements AutoCloseable {
             clock.update(managed.clusterTimeMs(Deadline.after(1, TimeUnit.SECONDS)));
             clockUpdatedNanos = now;
         }
+    }
+
+    /// Why tables are not being archived, as of a few seconds ago.
+    public List<HealthProblem> problems() {
+        return problems.get();
     }
 
     public RestorePoints points() {

@@ -21,6 +21,7 @@ record ClusterTables(ManagedTables managed, JobClock clock) implements SourceTab
     static LiveTable live(io.kvasir.model.table.Table table) {
         Table.Builder definition = ClusterCodec.toWire(table).toBuilder();
         var state = definition.getManaged();
+        long bytes = definition.getSize().getBytes();
         definition
                 .clearManaged()
                 .clearSize()
@@ -37,7 +38,8 @@ record ClusterTables(ManagedTables managed, JobClock clock) implements SourceTab
                 recovery.getDays(),
                 recovery.getArchive(),
                 state.getBackupHoldsList(),
-                state.getFill());
+                state.getFill(),
+                bytes);
     }
 
     @Override

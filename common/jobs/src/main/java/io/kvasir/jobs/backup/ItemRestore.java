@@ -160,7 +160,7 @@ final class ItemRestore {
                                 ItemCodec.toWire(range.start().from(GlobalKey.KEYSPACE_BYTES)))
                         .toList();
         try (Cursor<ArchiveRecord> records =
-                points.items(point, new KeySelection(ByteString.EMPTY, prefixes))) {
+                points.items(point, KeySelection.withPrefixes(prefixes))) {
             records.forEachRemaining(record -> {
                 Bytes key = keyspace.concat(ItemCodec.fromWire(record.getKey()));
                 if (ranges.stream().anyMatch(range -> range.contains(key))) {

@@ -14,13 +14,15 @@ import java.util.List;
 /// @param archive the archive of point-in-time recovery; empty if it is off
 /// @param holds the ids of the backups for which the log records old images
 /// @param fill the id of the job that is filling the table; otherwise empty
+/// @param bytes the size of its items, as last reported
 public record LiveTable(
         Table definition,
         long rulesVersion,
         int days,
         String archive,
         List<String> holds,
-        String fill) {
+        String fill,
+        long bytes) {
     String id() {
         return definition.getId();
     }

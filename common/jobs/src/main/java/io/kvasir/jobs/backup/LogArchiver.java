@@ -1,15 +1,16 @@
 package io.kvasir.jobs.backup;
 
-import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.CorruptArchiveException;
-import io.kvasir.archive.format.DataWriter;
 import io.kvasir.archive.format.Span;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.format.Timeline;
 import io.kvasir.model.Versions;
 import io.kvasir.proto.internal.v1.ArchiveFile;
-import io.kvasir.proto.internal.v1.LogRecord;
+import io.kvasir.proto.internal.v1.CaptureTarget;
+import io.kvasir.proto.internal.v1.LogCopy;
+import io.kvasir.proto.internal.v1.PendingSegment;
 import io.kvasir.proto.internal.v1.RecoveryManifest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -23,13 +24,15 @@ record LogArchiver(BackupContext context, TableCapture capture, TableArchive arc
     /// A segment is replaced by longer ones for this many intervals, which keeps listings short.
     private static final int SEGMENT_INTERVALS = 120;
 
-    /// @param storedBytes the size of the new data objects
-    /// @param isFinal whether the table is deleted, and its last write is archived
-    record Archived(long version, long storedBytes, boolean isFinal) {}
+    /// Archives all changes so far, without checkpoints.
+    void extend(Timeline timeline, long versionMin) {
+        PendingSegment segment = begin(timeline, versionMin, 0);
+        commit(segment.toBuilder().setCopy(copier().copy(segment.getCopy(), _ -> {})).build());
+    }
 
-    /// Archives all changes so far. If the log no longer reaches back to the archive's end, the new
-    /// segment starts after a gap.
-    Archived extend(Timeline timeline, long versionMin) {
+    /// Plans a segment with all changes so far. If the log no longer reaches back to the archive's
+    /// end, it starts after a gap.
+    PendingSegment begin(Timeline timeline, long versionMin, double bytesPerMs) {
         TableCapture.Moment moment =
                 capture.closePresent(
                         Math.max(versionMin, Versions.endOf(Versions.millis(timeline.end()) + 1)));
@@ -50,20 +53,32 @@ record LogArchiver(BackupContext context, TableCapture capture, TableArchive arc
                     Versions.instant(timeline.end()));
         }
         timeline.newestBase().ifPresent(base -> manifest.setBase(base.name()));
-        List<ArchiveFile> earlier = List.copyOf(manifest.getFilesList());
-        List<ArchiveFile> files =
-                capture.copyLog(
-                        after,
-                        moment,
-                        LogArchiver::newImage,
-                        archive.writer(moment.version(), earlier, context.random()));
+        return PendingSegment.newBuilder()
+                .setFrom(from)
+                .setManifest(manifest)
+                .setCopy(capture.plan(after, moment, bytesPerMs))
+                .build();
+    }
+
+    /// Stores the manifest of a segment whose copy is complete.
+    void commit(PendingSegment segment) {
+        LogCopy copy = segment.getCopy();
+        List<ArchiveFile> files = new ArrayList<>(segment.getManifest().getFilesList());
+        files.addAll(copy.getFilesList());
         archive.commit(
-                new Span(Span.Kind.LOG, from, moment.version()),
-                manifest.clearFiles().addAllFiles(files).build());
-        return new Archived(
-                moment.version(),
-                DataWriter.storedBytes(files) - DataWriter.storedBytes(earlier),
-                moment.isFinal());
+                new Span(Span.Kind.LOG, segment.getFrom(), copy.getTo()),
+                segment.getManifest().toBuilder()
+                        .clearFiles()
+                        .addAllFiles(copier().writer(copy.getTo(), files).flush())
+                        .build());
+    }
+
+    CaptureTarget target() {
+        return capture.target(capture.table().archive(), "");
+    }
+
+    private RangeCopier copier() {
+        return new RangeCopier(context, target(), capture.deadlines());
     }
 
     /// Makes a manifest supersede or succeed the last segment, and returns its start.
@@ -90,11 +105,5 @@ record LogArchiver(BackupContext context, TableCapture capture, TableArchive arc
         }
         manifest.setPrevious(last.name());
         return last.to();
-    }
-
-    private static Optional<ByteString> newImage(LogRecord change) {
-        return change.getState().hasItem()
-                ? Optional.of(change.getState().getItem())
-                : Optional.empty();
     }
 }

@@ -9,7 +9,6 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.BackupJobState;
-import io.kvasir.proto.internal.v1.ScanState;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListBackupsResponse;
@@ -62,19 +61,16 @@ public final class OnDemandBackups {
                         .map(backup ->
                                 backup.toBuilder().setTimeMs(Versions.millis(version)).build())
                         .toList();
-        ScanState scan =
-                ScanState.newBuilder().setFrom(version).setStartedAtMs(context.nowMs()).build();
         try {
-            started.forEach(backup ->
-                    context.jobs()
-                            .create(
-                                    BackupJob.KIND,
-                                    backup.getId(),
-                                    BackupJobState.newBuilder()
-                                            .setBackup(backup)
-                                            .setScan(scan)
-                                            .setUndoTo(version)
-                                            .build()));
+            for (int i = 0; i < started.size(); i++) {
+                BackupJobState.Builder state =
+                        BackupJobState.newBuilder().setBackup(started.get(i)).setUndoTo(version);
+                state.getScanBuilder()
+                        .setFrom(version)
+                        .setParts(context.parts().applyAsInt(tables.get(i).bytes()))
+                        .setStartedAtMs(context.nowMs());
+                context.jobs().create(BackupJob.KIND, started.get(i).getId(), state.build());
+            }
         } catch (RequestFailedException e) {
             throw new RequestFailedException(
                     ErrorCode.OUTCOME_UNKNOWN,
@@ -192,7 +188,7 @@ public final class OnDemandBackups {
                 .forEach(job -> all.put(job.id(), () -> Optional.of(ofJob(job))));
         for (String archive : context.archives(request.getArchive())) {
             context.catalog(archive)
-                    .ids()
+                    .ids(request.getTable(), request.getName())
                     .forEach(id -> all.putIfAbsent(id, () -> stored(archive, id)));
         }
         List<Backup> found =

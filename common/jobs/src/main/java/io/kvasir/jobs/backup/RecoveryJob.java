@@ -10,15 +10,21 @@ import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
 import io.kvasir.model.Versions;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.ArchiveFile;
+import io.kvasir.proto.internal.v1.LogCopy;
+import io.kvasir.proto.internal.v1.PendingSegment;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.internal.v1.RecoveryManifest;
+import io.kvasir.proto.internal.v1.ScanState;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /// The job that archives one table continuously. Each run extends the log, continues a base if one
 /// is due, and collects garbage. The job outlives the table, until its last object has expired.
@@ -29,15 +35,16 @@ public final class RecoveryJob implements JobHandler {
     private static final long RENEWAL_LOG_BYTES_MIN = 16 << 20;
     private static final int WINDOWS_MAX = 1000;
     private static final Duration RETIRED_POLL = Duration.ofMinutes(1);
-    private static final Duration SCAN_SLICE = Duration.ofSeconds(10);
 
     /// The interval of garbage collection, and the time by which it trails the recovery period.
     private static final Duration GRACE = Duration.ofHours(1);
 
     private final BackupContext context;
+    private final CaptureJobs captures;
 
     public RecoveryJob(BackupContext context) {
         this.context = context;
+        this.captures = new CaptureJobs(context);
     }
 
     static String id(LiveTable table) {
@@ -114,15 +121,24 @@ public final class RecoveryJob implements JobHandler {
             return JobResult.DELETED;
         }
         if (live.isEmpty()) {
+            captures.scans().delete(lease);
+            captures.logs().delete(lease);
             return JobResult.again(RETIRED_POLL);
         }
-        if (!known.getDeleted()) {
-            archive(live.get(), archive, state, lease);
-        }
+        JobResult next =
+                known.getDeleted()
+                        ? JobResult.again(context.interval())
+                        : archive(
+                                new LogArchiver(
+                                        context,
+                                        new TableCapture(context, live.get(), lease),
+                                        archive),
+                                state,
+                                lease);
         if (state.getStatus().getDeleted()) {
             context.tables().releaseDeleted(live.get().definition(), lease.caller());
         }
-        return JobResult.again(state.hasScan() ? Duration.ZERO : context.interval());
+        return next;
     }
 
     /// Only the cluster time decides what has expired. Any clock can decide when to look.
@@ -133,40 +149,95 @@ public final class RecoveryJob implements JobHandler {
                         >= GRACE.toMillis();
     }
 
-    private void archive(
-            LiveTable table, TableArchive archive, RecoveryJobState.Builder state, Lease lease) {
-        LogArchiver log =
-                new LogArchiver(context, new TableCapture(context, table, lease), archive);
-        Timeline before = archive.timeline();
-        LogArchiver.Archived archived = log.extend(before, 0);
-        state.setLogBytes(state.getLogBytes() + archived.storedBytes());
-        Timeline timeline = archive.timeline();
-        if (state.hasScan() && timeline.reach(state.getScan().getFrom()) < archived.version()) {
+    private JobResult archive(LogArchiver log, RecoveryJobState.Builder state, Lease lease) {
+        Supplier<JobResult> next = () -> JobResult.again(Duration.ZERO);
+        // A base ends before the next segment begins, so that this segment makes it restorable.
+        if (state.hasScan() && !state.hasSegment()) {
+            next = continueBase(log, state, lease);
+            if (state.hasScan()
+                    && !log.capture().table().isDeleting()
+                    && Math.abs(context.nowMs() - state.getArchivedAtMs())
+                            < context.interval().toMillis()) {
+                return next.get();
+            }
+        }
+        Timeline before = log.archive().timeline();
+        CaptureJobs.Step<LogCopy> copy = continueSegment(log, before, state, lease);
+        if (!copy.isComplete()) {
+            return copy.waiting().get();
+        }
+        PendingSegment segment = state.getSegmentBuilder().setCopy(copy.state()).build();
+        if (!segment.getCopy().getFilesList().isEmpty()) {
+            lease.checkpoint(state.build());
+        }
+        log.commit(segment);
+        state.clearSegment()
+                .setArchivedAtMs(context.nowMs())
+                .setLogBytesPerMs(CaptureJobs.bytesPerMs(copy.state()))
+                .setLogBytes(
+                        state.getLogBytes() + DataWriter.storedBytes(copy.state().getFilesList()));
+        review(log, segment, state);
+        lease.checkpoint(state.build());
+        captures.logs().delete(lease);
+        if (!state.hasScan()) {
+            captures.scans().delete(lease);
+        }
+        log.archive().deleteSuperseded(before);
+        return state.hasScan() ? next.get() : JobResult.again(context.interval());
+    }
+
+    private CaptureJobs.Step<LogCopy> continueSegment(
+            LogArchiver log, Timeline timeline, RecoveryJobState.Builder state, Lease lease) {
+        // A restore may have archived the pending changes itself.
+        if (state.getSegment().getCopy().getTo() <= timeline.end()) {
+            state.setSegment(
+                    log.begin(
+                            timeline,
+                            timeline.newestBase().map(Span::to).orElse(0L),
+                            state.getLogBytesPerMs()));
+        }
+        try {
+            return captures.copy(
+                    lease,
+                    log.target(),
+                    state.getSegment().getCopy(),
+                    copy -> {
+                        state.getSegmentBuilder().setCopy(copy);
+                        lease.checkpoint(state.build());
+                    });
+        } catch (RequestFailedException e) {
+            if (e.code() == ErrorCode.TRIMMED) {
+                lease.checkpoint(state.clearSegment().build());
+            }
+            throw e;
+        }
+    }
+
+    /// Starts or abandons a base after a new segment, and updates the status.
+    private void review(LogArchiver log, PendingSegment segment, RecoveryJobState.Builder state) {
+        LiveTable table = log.capture().table();
+        long version = segment.getCopy().getTo();
+        boolean isFinal = segment.getManifest().getDeleted();
+        Timeline timeline = log.archive().timeline();
+        if (state.hasScan() && timeline.reach(state.getScan().getFrom()) < version) {
             state.clearScan();
         }
-        Optional<Span> base = timeline.baseFor(archived.version());
-        if (base.isPresent() && archived.isFinal()) {
+        Optional<Span> base = timeline.baseFor(version);
+        if (base.isPresent() && isFinal) {
             state.clearScan();
         } else if (!state.hasScan()
                 && base.map(newest -> isOutdated(newest, table, state)).orElse(true)) {
-            archive.register(table.name());
+            log.archive().register(table.name());
             state.setLogBytes(0)
                     .getScanBuilder()
-                    .setFrom(archived.version())
+                    .setFrom(version)
+                    .setParts(context.parts().applyAsInt(table.bytes()))
                     .setStartedAtMs(context.nowMs());
-        }
-        if (state.hasScan()) {
-            continueBase(log, state, lease);
-            timeline = archive.timeline();
         }
         state.setStatus(
                 settings(table)
                         .addAllWindows(windows(timeline, table.days(), context.nowMs()))
-                        .setDeleted(
-                                archived.isFinal()
-                                        && timeline.baseFor(timeline.end()).isPresent()));
-        lease.checkpoint(state.build());
-        archive.deleteSuperseded(before);
+                        .setDeleted(isFinal && timeline.baseFor(timeline.end()).isPresent()));
     }
 
     private boolean isOutdated(Span base, LiveTable table, RecoveryJobState.Builder state) {
@@ -175,39 +246,29 @@ public final class RecoveryJob implements JobHandler {
                 || state.getLogBytes() > Math.max(RENEWAL_LOG_BYTES_MIN, state.getBaseBytes() / 2);
     }
 
-    /// Scans for a short time, because the log and other tables are waiting.
-    private void continueBase(LogArchiver log, RecoveryJobState.Builder state, Lease lease) {
-        TableArchive archive = log.archive();
-        long from = state.getScan().getFrom();
-        long untilMs =
-                context.nowMs() + Math.min(SCAN_SLICE.toMillis(), context.interval().toMillis());
-        while (!state.getScan().getComplete()) {
-            if (context.nowMs() > untilMs) {
-                return;
+    /// Polls the scan, and stores the base once it is complete. Returns the result for waiting.
+    private Supplier<JobResult> continueBase(
+            LogArchiver log, RecoveryJobState.Builder state, Lease lease) {
+        if (!state.getScan().getComplete()) {
+            CaptureJobs.Step<ScanState> scan = captures.scan(lease, log.target(), state.getScan());
+            lease.checkpoint(state.setScan(scan.state()).build());
+            if (!scan.isComplete()) {
+                return scan.waiting();
             }
-            state.setScan(
-                    log.capture()
-                            .scan(
-                                    state.getScan(),
-                                    archive.writer(
-                                            from,
-                                            state.getScan().getFilesList(),
-                                            context.random())));
-            lease.checkpoint(state.build());
         }
         LiveTable table = log.capture().table();
         List<ArchiveFile> files = state.getScan().getFilesList();
-        long validFrom = log.capture().present();
-        Span base = new Span(Span.Kind.BASE, from, validFrom);
-        archive.commit(
-                base,
-                RecoveryManifest.newBuilder()
-                        .setTable(table.definition())
-                        .setDays(table.days())
-                        .addAllFiles(files)
-                        .build());
-        log.extend(archive.timeline(), validFrom);
-        state.clearScan().setBaseBytes(DataWriter.storedBytes(files));
+        log.archive()
+                .commit(
+                        new Span(
+                                Span.Kind.BASE, state.getScan().getFrom(), log.capture().present()),
+                        RecoveryManifest.newBuilder()
+                                .setTable(table.definition())
+                                .setDays(table.days())
+                                .addAllFiles(files)
+                                .build());
+        lease.checkpoint(state.clearScan().setBaseBytes(DataWriter.storedBytes(files)).build());
+        return () -> JobResult.again(Duration.ZERO);
     }
 
     /// Returns whether the job has nothing left to do. The period comes from the control plane,
@@ -232,8 +293,12 @@ public final class RecoveryJob implements JobHandler {
             long newest = archive.timeline().restorableEnd();
             horizon = newest == 0 ? horizon : Math.min(horizon, newest);
             horizon = state.hasScan() ? Math.min(horizon, state.getScan().getFrom()) : horizon;
+            horizon =
+                    state.hasSegment()
+                            ? Math.min(horizon, state.getSegment().getCopy().getTo())
+                            : horizon;
         } else {
-            lease.checkpoint(state.clearScan().build());
+            lease.checkpoint(state.clearScan().clearSegment().build());
         }
         TableArchive.Remains remains = archive.collectGarbage(horizon, nowMs);
         if (remains == TableArchive.Remains.GARBAGE) {

@@ -1,14 +1,11 @@
 package io.kvasir.jobs.backup;
 
-import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.BackupCatalog;
-import io.kvasir.archive.format.CorruptArchiveException;
-import io.kvasir.archive.format.Cursor;
-import io.kvasir.archive.format.KeySelection;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Lease;
+import io.kvasir.jobs.Parts;
 import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -18,10 +15,8 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.model.table.managed.RestoreSummary;
 import io.kvasir.proto.ClusterCodec;
-import io.kvasir.proto.ItemCodec;
-import io.kvasir.proto.internal.v1.ArchiveRecord;
-import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.RestoreJobState;
+import io.kvasir.proto.internal.v1.RestorePart;
 import io.kvasir.proto.internal.v1.RestorePoint;
 import io.kvasir.proto.v1.CopyProgress;
 import io.kvasir.proto.v1.Restore;
@@ -32,19 +27,15 @@ import io.kvasir.routing.Caller;
 import io.kvasir.routing.ManagedTables;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
-/// The job that fills a new table. It writes each key once, with its final value, so repeating a
-/// batch is harmless. Nodes reject the writes of a stale worker once the fill has ended.
+/// The job that creates a table, has it filled by [RangeRestore] jobs, and activates it.
 record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints points)
         implements JobHandler {
     static final String KIND = "restore";
 
-    private static final int BATCH_BYTES = 4 << 20;
-    private static final int BATCH_ITEMS = 10_000;
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration CREATION_POLL = Duration.ofSeconds(2);
     private static final Duration CREATION_TIMEOUT = Duration.ofMinutes(2);
@@ -188,15 +179,16 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
             restore.setTable(table.get().definition());
         }
         if (!state.getFilled() && restore.getError().isEmpty()) {
-            try {
-                table.ifPresentOrElse(
-                        found -> fill(found, state, lease),
-                        () -> restore.setError("the table was deleted during the restore"));
-            } catch (CorruptArchiveException e) {
-                restore.setError(String.valueOf(e.getMessage()));
+            Optional<JobResult> waiting = table.flatMap(found -> fill(found, state, lease));
+            if (waiting.isPresent()) {
+                return waiting.get();
+            }
+            if (table.isEmpty()) {
+                restore.setError("the table was deleted during the restore");
             }
             lease.checkpoint(state.build());
         }
+        new RangeRestore(context).parts().delete(lease);
         if (table.isPresent() && !finish(table.get(), restore.getError(), lease)) {
             return JobResult.again(POLL);
         }
@@ -221,35 +213,30 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
         return true;
     }
 
-    private void fill(LiveTable table, RestoreJobState.Builder state, Lease lease) {
-        ByteString keyspace = ItemCodec.toWire(table.range().start());
-        CopyProgress.Builder progress = state.getRestore().getProgress().toBuilder();
-        try (Cursor<ArchiveRecord> items = points.items(state.getPoint(), state.getAfter())) {
-            while (items.hasNext()) {
-                List<ItemRecord> batch = new ArrayList<>();
-                long bytesMax = progress.getBytes() + BATCH_BYTES;
-                while (items.hasNext()
-                        && batch.size() < BATCH_ITEMS
-                        && progress.getBytes() < bytesMax) {
-                    ArchiveRecord item = items.next();
-                    batch.add(
-                            ItemRecord.newBuilder()
-                                    .setKey(keyspace.concat(item.getKey()))
-                                    .setItem(item.getItem())
-                                    .build());
-                    CopyEstimates.count(progress, item);
-                    state.setAfter(item.getKey());
-                }
-                context.storage().fill(batch, lease.caller().deadline());
-                state.getRestoreBuilder()
-                        .setProgress(
-                                CopyEstimates.at(
-                                        progress,
-                                        KeySelection.fraction(state.getAfter()),
-                                        context.nowMs() - state.getStartedAtMs()));
-                lease.checkpoint(state.build(), progress.getBytes(), 0);
-            }
+    /// Returns the job's result while the parts are running.
+    private Optional<JobResult> fill(LiveTable table, RestoreJobState.Builder state, Lease lease) {
+        if (state.getParts() == 0) {
+            lease.checkpoint(state.setParts(points.parts(state.getPoint())).build());
         }
-        state.setFilled(true).getRestoreBuilder().setProgress(CopyEstimates.at(progress, 1, 0));
+        Parts.Status<RestorePart> parts =
+                new RangeRestore(context)
+                        .advance(
+                                lease,
+                                state.getPoint(),
+                                table.definition().getKeyspace(),
+                                state.getParts());
+        CopyProgress progress =
+                CopyEstimates.sum(
+                        parts.states().stream().map(RestorePart::getProgress).toList(),
+                        context.nowMs() - state.getStartedAtMs());
+        state.setFilled(parts.isComplete())
+                .getRestoreBuilder()
+                .setProgress(progress)
+                .setError(parts.failure());
+        if (parts.isComplete() || !parts.failure().isEmpty()) {
+            return Optional.empty();
+        }
+        lease.checkpoint(state.build(), progress.getBytes(), 0);
+        return Optional.of(parts.again());
     }
 }

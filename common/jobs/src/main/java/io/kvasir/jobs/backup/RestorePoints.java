@@ -1,10 +1,10 @@
 package io.kvasir.jobs.backup;
 
 import com.google.common.collect.Iterators;
-import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.format.Cursor;
+import io.kvasir.archive.format.DataWriter;
 import io.kvasir.archive.format.ItemChange;
 import io.kvasir.archive.format.KeySelection;
 import io.kvasir.archive.format.TableArchive;
@@ -13,7 +13,9 @@ import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.ArchiveRecord;
+import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.internal.v1.RestorePoint;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.RecoveryStatus;
@@ -342,12 +344,35 @@ public final class RestorePoints {
                         }));
     }
 
-    /// Returns the items after a key, in key order.
-    public Cursor<ArchiveRecord> items(RestorePoint point, ByteString afterKey) {
-        return items(point, KeySelection.startingAfter(afterKey));
+    /// The number of jobs that should read a point.
+    public int parts(RestorePoint point) {
+        try {
+            List<ArchiveFile> files =
+                    point.getBackupId().isEmpty()
+                            ? archive(point)
+                                    .withTimeline(timeline ->
+                                            timeline.baseFor(
+                                                            Math.min(
+                                                                    point.getVersion(),
+                                                                    timeline.end()))
+                                                    .map(base ->
+                                                            archive(point)
+                                                                    .manifest(base)
+                                                                    .getFilesList())
+                                                    .orElse(List.of()))
+                            : context.catalog(point.getArchive())
+                                    .find(point.getBackupId())
+                                    .map(BackupManifest::getBaseList)
+                                    .orElse(List.of());
+            return context.parts().applyAsInt(DataWriter.estimatedBytes(files));
+        } catch (CorruptArchiveException _) {
+            // The reader uses an older base, or reports the damage.
+            return 1;
+        }
     }
 
-    Cursor<ArchiveRecord> items(RestorePoint point, KeySelection keys) {
+    /// Returns the selected items in key order.
+    public Cursor<ArchiveRecord> items(RestorePoint point, KeySelection keys) {
         if (!point.getBackupId().isEmpty()) {
             return context.catalog(point.getArchive()).items(point.getBackupId(), keys);
         }
@@ -386,16 +411,12 @@ public final class RestorePoints {
     }
 
     /// Returns the net changes after `from` and up to `to`, in key order.
-    public Cursor<ItemChange> changes(RestorePoint from, RestorePoint to, ByteString afterKey) {
+    public Cursor<ItemChange> changes(RestorePoint from, RestorePoint to, KeySelection keys) {
         return pinned(
                 from,
                 () -> {
                     long until = archived(to);
-                    return archive(to)
-                            .changes(
-                                    Math.min(from.getVersion(), until),
-                                    until,
-                                    KeySelection.startingAfter(afterKey));
+                    return archive(to).changes(Math.min(from.getVersion(), until), until, keys);
                 });
     }
 

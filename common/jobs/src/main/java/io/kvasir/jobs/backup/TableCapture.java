@@ -1,33 +1,15 @@
 package io.kvasir.jobs.backup;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
-import io.kvasir.archive.format.DataWriter;
-import io.kvasir.archive.format.KeySelection;
 import io.kvasir.jobs.Lease;
-import io.kvasir.model.Bytes;
 import io.kvasir.model.Versions;
-import io.kvasir.model.key.GlobalKey;
-import io.kvasir.model.key.KeyRange;
-import io.kvasir.proto.ItemCodec;
-import io.kvasir.proto.internal.v1.ArchiveFile;
-import io.kvasir.proto.internal.v1.ArchiveRecord;
-import io.kvasir.proto.internal.v1.ItemRecord;
-import io.kvasir.proto.internal.v1.LogRecord;
-import io.kvasir.proto.internal.v1.ScanState;
-import io.kvasir.proto.v1.CopyProgress;
+import io.kvasir.proto.internal.v1.CaptureTarget;
+import io.kvasir.proto.internal.v1.LogCopy;
 import io.kvasir.routing.bulk.Cut;
-import io.kvasir.routing.bulk.LogPage;
-import io.kvasir.routing.bulk.LogRead;
-import io.kvasir.routing.bulk.ScanPage;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// A reader of a live table's items and changes as archive records.
+/// The cuts of a live table, which fix the versions that scans and log copies cover.
 ///
 /// @param deadlines supplies the deadline of each storage call
 record TableCapture(BackupContext context, LiveTable table, Supplier<Deadline> deadlines) {
@@ -67,70 +49,33 @@ record TableCapture(BackupContext context, LiveTable table, Supplier<Deadline> d
                 Versions.millis(cuts.stream().mapToLong(Cut::present).max().orElseThrow()));
     }
 
-    /// Copies the changes committed after a version and up to a moment. No change has a log
-    /// position below its commit version, so that version is also the position to read from.
-    List<ArchiveFile> copyLog(
-            long after,
-            Moment until,
-            Function<LogRecord, Optional<ByteString>> image,
-            DataWriter writer) {
-        Deque<LogRead> reads = new ArrayDeque<>();
-        until.cuts().forEach(cut -> reads.add(new LogRead(cut.range(), after, cut.present())));
-        while (!reads.isEmpty()) {
-            LogRead read = reads.pop();
-            LogPage page = context.storage().readLog(read, deadlines.get());
-            for (LogRecord change : page.records()) {
-                if (change.getCommit() > after && change.getCommit() <= until.version()) {
-                    ArchiveRecord.Builder record =
-                            keyOf(change.getState()).setVersion(change.getCommit());
-                    image.apply(change).ifPresent(record::setItem);
-                    writer.add(record.build());
-                }
-            }
-            if (writer.isFull()) {
-                writer.flush();
-            }
-            Bytes end = page.range().end();
-            if (end != null && read.range().contains(end)) {
-                reads.push(
-                        new LogRead(
-                                new KeyRange(end, read.range().end()), read.after(), read.until()));
-            }
-            if (page.more()) {
-                reads.push(new LogRead(page.range(), page.position(), read.until()));
-            }
-        }
-        return writer.flush();
-    }
-
-    /// Continues a scan by one data object.
-    ScanState scan(ScanState scan, DataWriter writer) {
-        ScanState.Builder next = scan.toBuilder();
-        CopyProgress.Builder progress = scan.getProgress().toBuilder();
-        Bytes last = table.range().start().concat(ItemCodec.fromWire(scan.getAfter()));
-        Optional<KeyRange> rest = Optional.ofNullable(table.range().behind(last, false));
-        while (rest.isPresent() && !writer.isFull()) {
-            ScanPage page = context.storage().scan(rest.get(), 0, false, deadlines.get());
-            for (ItemRecord item : page.records()) {
-                ArchiveRecord record = keyOf(item).setItem(item.getItem()).build();
-                writer.add(record);
-                next.setAfter(record.getKey());
-                CopyEstimates.count(progress, record);
-            }
-            rest = page.rest();
-        }
-        return next.clearFiles()
-                .addAllFiles(writer.flush())
-                .setComplete(rest.isEmpty())
-                .setProgress(
-                        CopyEstimates.at(
-                                progress,
-                                rest.isEmpty() ? 1 : KeySelection.fraction(next.getAfter()),
-                                context.nowMs() - scan.getStartedAtMs()))
+    /// Plans the copy of the changes committed after a version and up to a moment. No change has a
+    /// log position below its commit version, so that version is also the position to read from.
+    ///
+    /// @param bytesPerMs the expected rate of changes
+    LogCopy plan(long after, Moment until, double bytesPerMs) {
+        return LogCopy.newBuilder()
+                .setAfter(after)
+                .setTo(until.version())
+                .setPositionMax(until.cuts().stream().mapToLong(Cut::present).max().orElseThrow())
+                .setParts(
+                        context.parts()
+                                .applyAsInt(
+                                        (long)
+                                                (bytesPerMs
+                                                        * Versions.millis(
+                                                                until.version() - after))))
+                .addReads(RangeCopier.read(table.range(), after))
                 .build();
     }
 
-    private static ArchiveRecord.Builder keyOf(ItemRecord item) {
-        return ArchiveRecord.newBuilder().setKey(item.getKey().substring(GlobalKey.KEYSPACE_BYTES));
+    /// @param backupId empty for point-in-time recovery
+    CaptureTarget target(String archive, String backupId) {
+        return CaptureTarget.newBuilder()
+                .setArchive(archive)
+                .setTableId(table.id())
+                .setKeyspace(table.definition().getKeyspace())
+                .setBackupId(backupId)
+                .build();
     }
 }

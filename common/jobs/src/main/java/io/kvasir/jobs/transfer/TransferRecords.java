@@ -26,10 +26,19 @@ public final class TransferRecords {
 
     private final Jobs jobs;
     private final String kind;
+    private final List<String> kinds;
 
-    TransferRecords(Jobs jobs, String kind) {
+    record New(String kind, Message state) {}
+
+    /// @param kinds the first names them all in messages
+    TransferRecords(Jobs jobs, List<String> kinds) {
         this.jobs = jobs;
-        this.kind = kind;
+        this.kind = kinds.getFirst();
+        this.kinds = kinds;
+    }
+
+    private List<Job> list(String idPrefix) {
+        return kinds.stream().flatMap(each -> jobs.list(each, idPrefix).stream()).toList();
     }
 
     /// The id in ARNs and object keys, in DynamoDB's form. It sorts by start time.
@@ -39,14 +48,14 @@ public final class TransferRecords {
 
     public Optional<Job> find(String publicId) {
         return publicId.matches("[0-9]{14}-[0-9a-f]{8}")
-                ? jobs.list(kind, publicId.substring(publicId.indexOf('-') + 1)).stream()
+                ? list(publicId.substring(publicId.indexOf('-') + 1)).stream()
                         .filter(job -> publicId(job).equals(publicId))
                         .findFirst()
                 : Optional.empty();
     }
 
     public List<Job> newestFirst() {
-        return jobs.list(kind, "").stream()
+        return list("").stream()
                 .sorted(Comparator.comparing(TransferRecords::publicId).reversed())
                 .toList();
     }
@@ -55,10 +64,9 @@ public final class TransferRecords {
     ///
     /// @param isSame whether a job has the caller's parameters
     /// @param state the initial state, given the job's id
-    Job start(String token, Predicate<Job> isSame, Function<String, Message> state) {
+    Job start(String token, Predicate<Job> isSame, Function<String, New> state) {
         String prefix = Hashing.sha256().hashString(token, UTF_8).toString().substring(0, 24) + "-";
-        Optional<Job> last =
-                jobs.list(kind, prefix).stream().max(Comparator.comparing(Job::created));
+        Optional<Job> last = list(prefix).stream().max(Comparator.comparing(Job::created));
         Job job =
                 last.filter(old -> !hasEnded(old, TOKEN_LIFETIME))
                         .orElseGet(() ->
@@ -78,8 +86,8 @@ public final class TransferRecords {
         return job;
     }
 
-    private Job create(String id, Function<String, Message> state) {
-        List<Job> all = jobs.list(kind, "");
+    private Job create(String id, Function<String, New> state) {
+        List<Job> all = list("");
         if (all.stream().filter(job -> job.status() == Job.Status.RUNNING).count() >= RUNNING_MAX) {
             throw new RequestFailedException(
                     ErrorCode.LIMIT_EXCEEDED,
@@ -88,10 +96,11 @@ public final class TransferRecords {
         all.stream()
                 .filter(job -> hasEnded(job, RETENTION))
                 .limit(DELETIONS_MAX)
-                .forEach(job -> jobs.delete(kind, job.id()));
-        jobs.create(kind, id, state.apply(id));
+                .forEach(job -> jobs.delete(job.kind(), job.id()));
+        New created = state.apply(id);
+        jobs.create(created.kind(), id, created.state());
         try {
-            return jobs.get(kind, id).orElseThrow();
+            return jobs.get(created.kind(), id).orElseThrow();
         } catch (RequestFailedException e) {
             throw new RequestFailedException(
                     ErrorCode.OUTCOME_UNKNOWN,

@@ -14,6 +14,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.managed.ManagedState;
+import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ExportState;
 import io.kvasir.proto.internal.v1.ImportRequest;
@@ -26,6 +27,8 @@ import io.kvasir.routing.RoutingCore;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.Instant;
+import java.util.List;
+import java.util.function.LongToIntFunction;
 
 /// The facade of exports and imports. Methods block, and throw `RequestFailedException` or
 /// `InvalidArgumentException`. The error of a failed job is `CODE: message`.
@@ -34,9 +37,15 @@ public final class Transfers {
     public static final String CANCELLED = "Cancelled";
 
     private static final String EXPORT = "export";
+
+    /// An export with a filter or several parts. Earlier releases would ignore both, but do not
+    /// take jobs of this kind.
+    private static final String RANGED_EXPORT = "ranged-export";
+
     private static final String IMPORT = "import";
     private static final int CONCURRENCY_MAX = 2;
     private static final int REQUEST_BYTES_MAX = 200 * 1024;
+    private static final int FILTER_BYTES_MAX = 64 * 1024;
 
     /// About an hour of retries.
     private static final int FAILED_ATTEMPTS_MAX = 120;
@@ -46,8 +55,16 @@ public final class Transfers {
     private final Archives archives;
     private final RestorePoints points;
     private final ManagedTables tables;
+    private final LongToIntFunction parts;
 
-    public Transfers(RoutingCore core, Jobs jobs, Archives archives, RestorePoints points) {
+    /// @param parts the number of jobs for so many bytes
+    public Transfers(
+            RoutingCore core,
+            Jobs jobs,
+            Archives archives,
+            RestorePoints points,
+            LongToIntFunction parts) {
+        this.parts = parts;
         this.core = core;
         this.jobs = jobs;
         this.archives = archives;
@@ -57,33 +74,51 @@ public final class Transfers {
 
     public void register(JobRunner runner) {
         if (!archives.isEmpty()) {
+            ExportRun exports = new ExportRun(jobs, archives);
+            runner.register(EXPORT, CONCURRENCY_MAX, exports);
+            runner.register(RANGED_EXPORT, CONCURRENCY_MAX, exports);
+            runner.register(IMPORT, CONCURRENCY_MAX, new ImportRun(jobs, archives, tables, parts));
             runner.register(
-                    EXPORT,
+                    RangeExport.KIND,
                     CONCURRENCY_MAX,
-                    lease -> new ExportRun(lease, archives, points, jobs::now).run());
+                    lease -> new RangeExport(lease, archives, points).run());
             runner.register(
-                    IMPORT,
+                    RangeImport.KIND,
                     CONCURRENCY_MAX,
-                    lease -> new ImportRun(lease, archives, tables, core.bulk()).run());
+                    lease -> new RangeImport(lease, archives, tables, core.bulk()).run());
         }
     }
 
     public TransferRecords exports() {
-        return new TransferRecords(jobs, EXPORT);
+        return new TransferRecords(jobs, List.of(EXPORT, RANGED_EXPORT));
     }
 
     public TransferRecords imports() {
-        return new TransferRecords(jobs, IMPORT);
+        return new TransferRecords(jobs, List.of(IMPORT));
     }
 
     public Job startExport(ExportRequest request, Caller caller) {
         check(request, request.getBucket(), caller);
         ExportLayout.checkPrefix(request);
+        if (request.getFilter().getSerializedSize() > FILTER_BYTES_MAX) {
+            throw new InvalidArgumentException(
+                    "FilterSpecification takes "
+                            + request.getFilter().getSerializedSize()
+                            + " bytes; the limit is "
+                            + FILTER_BYTES_MAX);
+        }
         return exports()
                 .start(
                         request.getClientToken(),
                         job -> job.state(ExportState.parser()).getRequest().equals(request),
-                        _ -> resolve(request));
+                        _ -> {
+                            ExportState state = resolve(request);
+                            return new TransferRecords.New(
+                                    request.hasFilter() || state.getParts() > 1
+                                            ? RANGED_EXPORT
+                                            : EXPORT,
+                                    state);
+                        });
     }
 
     private ExportState resolve(ExportRequest request) {
@@ -114,7 +149,9 @@ public final class Transfers {
                                     .build()));
             points.checkContinuous(state.getFrom(), to);
         }
-        return state.build();
+        ExportSelection selection =
+                ExportSelection.of(request.getFilter(), ClusterCodec.fromWire(to.getTable()));
+        return state.setParts(selection.keys().isPresent() ? 1 : points.parts(to)).build();
     }
 
     /// If the call fails after it created the table, a retry with the same token uses that table.
@@ -126,15 +163,18 @@ public final class Transfers {
                         request.getClientToken(),
                         job -> job.state(ImportState.parser()).getRequest().equals(request),
                         id ->
-                                ImportState.newBuilder()
-                                        .setRequest(request)
-                                        .setTableId(
-                                                tables.create(
-                                                                request.getTable(),
-                                                                ManagedState.NONE.withFill(id),
-                                                                caller)
-                                                        .id())
-                                        .build());
+                                new TransferRecords.New(
+                                        IMPORT,
+                                        ImportState.newBuilder()
+                                                .setRequest(request)
+                                                .setTableId(
+                                                        tables.create(
+                                                                        request.getTable(),
+                                                                        ManagedState.NONE.withFill(
+                                                                                id),
+                                                                        caller)
+                                                                .id())
+                                                .build()));
     }
 
     private void check(Message request, String bucket, Caller caller) {

@@ -6,6 +6,7 @@ import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.model.key.KeySchema;
@@ -15,12 +16,14 @@ import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.BackupJobState;
 import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.Table;
 import io.kvasir.proto.v1.TableState;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.map.ClusterMap;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,17 +43,16 @@ class PeriodicChecksTest {
     private final Table.Builder orders = table("Orders", 1);
     private final List<String> released = new ArrayList<>();
     private final Jobs jobs = new Jobs(new MemoryJobStore(), () -> now);
+    private final ObjectStore objects = new MemoryObjectStore();
     private final BackupContext context =
             new BackupContext(
                     new Releases(released),
                     null,
                     jobs,
-                    new TreeMap<>(
-                            Map.of(
-                                    "main",
-                                    new BackupStore(new MemoryObjectStore(), ArchiveKeys.NONE))),
+                    new TreeMap<>(Map.of("main", new BackupStore(objects, ArchiveKeys.NONE))),
                     new Random(1),
-                    Duration.ofSeconds(30));
+                    Duration.ofSeconds(30),
+                    _ -> 1);
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private final BackupAges ages = new BackupAges(context, this::map, meters);
     private final BackupWatcher watcher = new BackupWatcher(context, this::map);
@@ -81,6 +83,58 @@ class PeriodicChecksTest {
         orders.clearManaged();
         ages.refreshContinuous();
         assertThat(meters.find(AGE).gauges()).isEmpty();
+    }
+
+    @Test
+    void stalledOrUnconfiguredArchivingIsAProblem() {
+        var recovery =
+                orders.getManagedBuilder()
+                        .getRecoveryBuilder()
+                        .setDays(1)
+                        .setArchive("main")
+                        .setEnabledAtMs(context.nowMs());
+        watcher.repairJobs();
+        assertThat(problems()).isEmpty();
+        now = now.plus(Duration.ofMinutes(6));
+        assertThat(problems()).containsExactly("archiving-stalled");
+
+        jobs.update(
+                RecoveryJob.KIND,
+                orders.getId() + "/main",
+                job -> RecoveryJob.state(job).toBuilder().setArchivedAtMs(context.nowMs()).build());
+        assertThat(problems()).isEmpty();
+        for (int i = 0; i < 4; i++) {
+            now = now.plusSeconds(10);
+            jobs.acquire(jobs.due().getFirst())
+                    .orElseThrow()
+                    .run(_ -> {
+                        throw new IOException("S3 is down");
+                    });
+        }
+        assertThat(problems()).containsExactly("archiving-stalled");
+
+        recovery.setArchive("unknown");
+        assertThat(problems()).containsExactly("archive-not-configured");
+        assertThat(seconds(AGE)).isEqualTo(400);
+    }
+
+    private List<String> problems() {
+        ages.refreshContinuous();
+        return ages.problems().stream().map(HealthProblem::getCode).toList();
+    }
+
+    @Test
+    void listingByTableSkipsTheManifestsOfOthers() throws IOException {
+        String other = backUp();
+        orders.setName("Wanted");
+        String wanted = backUp();
+        objects.put("backups/" + other + "/manifest", new byte[1]);
+        assertThat(context.catalog("").ids("Wanted", "")).containsExactly(wanted);
+        assertThat(context.catalog("").ids("Wanted", "nightly")).isEmpty();
+
+        // Backups of earlier releases have no label.
+        objects.delete(objects.list("backups/" + other + "/of-").getFirst().key());
+        assertThat(context.catalog("").ids("Wanted", "")).containsExactlyInAnyOrder(other, wanted);
     }
 
     @Test

@@ -1,21 +1,31 @@
 package io.kvasir.router.dynamodb.operation.transfer;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.kvasir.archive.interchange.ExportLayout;
+import io.kvasir.archive.json.JsonFormat;
+import io.kvasir.archive.json.JsonItems;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.transfer.TransferRecords;
 import io.kvasir.jobs.transfer.Transfers;
+import io.kvasir.model.item.Item;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.ExportFilter;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ExportState;
 import io.kvasir.proto.internal.v1.ImportState;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
+import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,6 +57,9 @@ final class TransferDescriptions {
         if (!request.getBucketOwner().isEmpty()) {
             export.put("S3BucketOwner", request.getBucketOwner());
         }
+        if (request.hasFilter()) {
+            describe(request.getFilter(), export.putObject("FilterSpecification"));
+        }
         if (request.hasFromMillis()) {
             export.putObject("IncrementalExportSpecification")
                     .put("ExportFromTime", seconds(request.getFromMillis()))
@@ -58,9 +71,33 @@ final class TransferDescriptions {
         return state.getComplete() ? export.put("ExportManifest", layout.summaryKey()) : export;
     }
 
+    private static void describe(ExportFilter filter, ObjectNode into) {
+        into.put("KeyConditionExpression", filter.getKeyCondition())
+                .put("FilterExpression", filter.getFilter())
+                .put("ProjectionExpression", filter.getProjection());
+        into.properties().removeIf(member -> member.getValue().asText().isEmpty());
+        if (filter.getNamesCount() > 0) {
+            into.set("ExpressionAttributeNames", JSON.valueToTree(filter.getNamesMap()));
+        }
+        if (filter.getValuesCount() > 0) {
+            StringWriter text = new StringWriter();
+            try (JsonGenerator json = JSON.createGenerator(text)) {
+                JsonItems.writeItem(
+                        json,
+                        new Item(new LinkedHashMap<>(ItemCodec.fromWire(filter.getValuesMap()))),
+                        JsonFormat.DYNAMODB);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            into.putRawValue("ExpressionAttributeValues", new RawValue(text.toString()));
+        }
+    }
+
     static ObjectNode ofImport(Job job, TableArn arn) {
         ImportState state = job.state(ImportState.parser());
         String table = arn.of(state.getRequest().getTable().getTable());
+        ImportState counts =
+                state.hasProgress() && !state.getFilled() ? state.getProgress() : state;
         ObjectNode description =
                 outcome(job, "ImportStatus", state.getErrorSamplesList())
                         .put("ImportArn", table + "/import/" + TransferRecords.publicId(job))
@@ -69,10 +106,10 @@ final class TransferDescriptions {
                         .put("InputCompressionType", state.getRequest().getCompression())
                         .put(
                                 "ProcessedSizeBytes",
-                                state.getPlainBytes() > 0 ? state.getPlainBytes() : job.done())
-                        .put("ProcessedItemCount", state.getImported() + state.getErrors())
-                        .put("ImportedItemCount", state.getImported())
-                        .put("ErrorCount", state.getErrors());
+                                counts.getPlainBytes() > 0 ? counts.getPlainBytes() : job.done())
+                        .put("ProcessedItemCount", counts.getImported() + counts.getErrors())
+                        .put("ImportedItemCount", counts.getImported())
+                        .put("ErrorCount", counts.getErrors());
         try {
             return description.setAll(
                     (ObjectNode) JSON.readTree(state.getRequest().getParametersJson()));

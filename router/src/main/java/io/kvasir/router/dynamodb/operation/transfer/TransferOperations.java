@@ -12,6 +12,8 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.ExportFilter;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ImportRequest;
 import io.kvasir.proto.v1.RestoreSource;
@@ -19,6 +21,7 @@ import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
+import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.ChildArn;
@@ -29,6 +32,7 @@ import io.kvasir.router.dynamodb.operation.table.CreateTableHandler;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.routing.Caller;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -201,9 +205,6 @@ public final class TransferOperations {
     private ExportRequest exportRequest(Structure request) {
         require(!"ION".equals(request.text("ExportFormat")), NO_ION);
         require(
-                !request.has("FilterSpecification"),
-                "FilterSpecification is not supported; an export holds the whole table");
-        require(
                 !"KMS".equals(request.text("S3SseAlgorithm")) && !request.has("S3SseKmsKeyId"),
                 "S3SseAlgorithm KMS and S3SseKmsKeyId are not supported; set the bucket's default encryption instead");
         String table = Core.name(request.text("TableArn", "")).value();
@@ -215,6 +216,9 @@ public final class TransferOperations {
                         .setBucket(request.text("S3Bucket", ""))
                         .setBucketOwner(request.text("S3BucketOwner", ""))
                         .setPrefix(request.text("S3Prefix", ""));
+        Optional.ofNullable(request.structure("FilterSpecification"))
+                .map(TransferOperations::filter)
+                .ifPresent(export::setFilter);
         Structure increment = request.structure("IncrementalExportSpecification");
         require(
                 "INCREMENTAL_EXPORT".equals(request.text("ExportType")) == (increment != null),
@@ -229,6 +233,31 @@ public final class TransferOperations {
             export.setView(increment.text("ExportViewType", "NEW_AND_OLD_IMAGES"));
         }
         return export.build();
+    }
+
+    /// An empty expression or map is rejected, because taking it as absent would export too much.
+    private static ExportFilter filter(Structure filter) {
+        for (String member :
+                List.of("KeyConditionExpression", "FilterExpression", "ProjectionExpression")) {
+            require(
+                    !"".equals(filter.text(member)),
+                    "Invalid " + member + ": The expression can not be empty;");
+        }
+        AttributeMap values = filter.attributes("ExpressionAttributeValues");
+        Map<String, String> names = filter.entries("ExpressionAttributeNames");
+        require(
+                values == null || !values.values().isEmpty(),
+                "ExpressionAttributeValues must not be empty");
+        require(
+                !filter.has("ExpressionAttributeNames") || !names.isEmpty(),
+                "ExpressionAttributeNames must not be empty");
+        return ExportFilter.newBuilder()
+                .setKeyCondition(filter.text("KeyConditionExpression", ""))
+                .setFilter(filter.text("FilterExpression", ""))
+                .setProjection(filter.text("ProjectionExpression", ""))
+                .putAllNames(names)
+                .putAllValues(values == null ? Map.of() : ItemCodec.toWire(values.values()))
+                .build();
     }
 
     private static ImportRequest importRequest(Structure request) {

@@ -25,6 +25,13 @@ final class TransferShapes {
                     .with("ExportFromTime", TIME)
                     .with("ExportToTime", TIME)
                     .with("ExportViewType", oneOf("NEW_IMAGE", "NEW_AND_OLD_IMAGES"));
+    private static final Shape FILTER =
+            structure("FilterSpecification")
+                    .with("KeyConditionExpression", text())
+                    .with("FilterExpression", text())
+                    .with("ProjectionExpression", text())
+                    .with("ExpressionAttributeNames", Shapes.NAMES)
+                    .with("ExpressionAttributeValues", Shapes.ATTRIBUTES);
     private static final Shape SOURCE =
             structure("S3BucketSource")
                     .with("S3BucketOwner", OWNER)
@@ -59,7 +66,7 @@ final class TransferShapes {
                     .with("ExportFormat", oneOf("DYNAMODB_JSON", "ION"))
                     .with("ExportType", oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT"))
                     .with("IncrementalExportSpecification", INCREMENT)
-                    .with("FilterSpecification", structure("FilterSpecification"));
+                    .with("FilterSpecification", FILTER);
     static final Shape.Structure DESCRIBE_EXPORT =
             structure("DescribeExportInput").require("ExportArn", ARN);
     static final Shape.Structure LIST_EXPORTS =
