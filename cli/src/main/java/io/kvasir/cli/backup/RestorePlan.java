@@ -81,7 +81,7 @@ record RestorePlan(
                         .collect(Collectors.toCollection(TreeSet::new));
         sources.keySet().removeAll(deleted);
         SortedSet<String> ambiguous = ambiguous(recoverable, timeMs);
-        coexisting(backups, timeMs).forEach(ambiguous::add);
+        coexisting(backups, timeMs).forEach(name -> ambiguous.add(name));
         sources.keySet().removeAll(ambiguous);
         deleted.removeAll(ambiguous);
         return new RestorePlan(sources, deleted, missing, ambiguous);
@@ -100,7 +100,7 @@ record RestorePlan(
                 .filter(timeMs -> {
                     RestorePlan plan = of(backups, recoverable, timeMs);
                     return tables.stream()
-                            .map(plan.sources()::get)
+                            .map(table -> plan.sources().get(table))
                             .allMatch(source -> source != null && source.getTimeMs() == timeMs);
                 })
                 .findFirst();

@@ -41,6 +41,7 @@ class SharedRestoreIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int ITEMS = 150;
     private static final int ITEM_BYTES = 300_000;
+    private static final int PARTS_PER_ROUTER = 2;
 
     @AutoClose final ClusterLock lock = ClusterLock.acquire();
     @TempDir Path directory;
@@ -87,9 +88,8 @@ class SharedRestoreIT {
                     .until(() ->
                             routers.stream()
                                     .allMatch(router ->
-                                            router.metric(
-                                                            "kvasir_jobs_running{kind=\"restore-part\"}")
-                                                    > 0));
+                                            router.metric("kvasir_jobs_running")
+                                                    >= PARTS_PER_ROUTER));
             routers.getLast().kill();
             network.delay(Duration.ZERO);
 
