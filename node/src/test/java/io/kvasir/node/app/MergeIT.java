@@ -88,9 +88,8 @@ class MergeIT {
         await().atMost(TIMEOUT).until(() -> counters.reads() > after + KEYS);
         counters.stop();
         requireOne();
-        assertThat(merged.collectionBytes(counters.keys().getLast()))
-                .as("for the reply to a last write")
-                .isZero();
+        // The reply to a last write may ask a removed replica, whose store closes after its log.
+        orders.until(() -> merged.collectionBytes(counters.keys().getLast()) == 0);
     }
 
     @Test
