@@ -96,10 +96,7 @@ public final class BackupJob implements JobHandler {
         // A copy that began before the scan ended must be followed by another, so it ends first.
         if (!state.getScan().getComplete() && !state.hasUndoCopy()) {
             CaptureJobs.Step<ScanState> scan = captures.scan(lease, target, state.getScan());
-            state.getBackupBuilder().setProgress(scan.state().getProgress());
-            if (scan.isComplete()) {
-                state.setScan(scan.state());
-            }
+            state.setScan(scan.state()).getBackupBuilder().setProgress(scan.state().getProgress());
             lease.checkpoint(state.build(), scan.state().getProgress().getBytes(), 0);
             if (!scan.isComplete()
                     && context.nowMs() - Versions.millis(state.getUndoTo())

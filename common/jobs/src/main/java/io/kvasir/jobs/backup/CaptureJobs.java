@@ -40,13 +40,21 @@ public record CaptureJobs(BackupContext context) implements JobHandler {
         return new Parts<>(context.jobs(), LOG_KIND, CapturePart.parser());
     }
 
-    /// Starts or polls a scan. The parent records its completion, and then deletes [#scans].
+    /// Continues a small scan by one data object, or starts or polls a large one. The parent
+    /// records the state, and deletes [#scans] once it is complete.
     Step<ScanState> scan(Lease parent, CaptureTarget target, ScanState scan) {
+        if (scan.getParts() <= 1) {
+            ScanState next = copier(parent, target).scan(HashRanges.of(1).getFirst(), scan);
+            return new Step<>(
+                    withProgress(next, List.of(next)).build(),
+                    next.getComplete(),
+                    () -> JobResult.again(Duration.ZERO));
+        }
         Parts.Status<CapturePart> parts =
                 scans().advance(
                                 parent,
                                 Long.toHexString(scan.getFrom()),
-                                HashRanges.of(Math.max(1, scan.getParts())).stream()
+                                HashRanges.of(scan.getParts()).stream()
                                         .map(range ->
                                                 part(target, range)
                                                         .setScan(
@@ -55,12 +63,7 @@ public record CaptureJobs(BackupContext context) implements JobHandler {
                                                         .build())
                                         .toList());
         List<ScanState> ranges = parts.states().stream().map(CapturePart::getScan).toList();
-        ScanState.Builder all =
-                scan.toBuilder()
-                        .setProgress(
-                                CopyEstimates.sum(
-                                        ranges.stream().map(ScanState::getProgress).toList(),
-                                        context.nowMs() - scan.getStartedAtMs()));
+        ScanState.Builder all = withProgress(scan, ranges);
         if (parts.isComplete()) {
             List<ArchiveFile> files =
                     ranges.stream().flatMap(each -> each.getFilesList().stream()).toList();
@@ -69,6 +72,14 @@ public record CaptureJobs(BackupContext context) implements JobHandler {
                     .addAllFiles(copier(parent, target).writer(scan.getFrom(), files).flush());
         }
         return new Step<>(all.build(), parts.isComplete(), parts::again);
+    }
+
+    private ScanState.Builder withProgress(ScanState scan, List<ScanState> ranges) {
+        return scan.toBuilder()
+                .setProgress(
+                        CopyEstimates.sum(
+                                ranges.stream().map(ScanState::getProgress).toList(),
+                                context.nowMs() - scan.getStartedAtMs()));
     }
 
     /// Runs a small copy of the log, or starts or polls a large one. The parent records its
