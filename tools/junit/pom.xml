@@ -19,13 +19,54 @@
     <dependency>
       <groupId>io.kvasir</groupId>
       <artifactId>kvasir-embedded</artifactId>
-      <!-- Only S3 archives need the AWS SDK, and it must not mix with the application's version. -->
-      <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-client</artifactId></dependency>
+    <!-- Optional, so that they stay off the application's class path: the jar bundles them with their libraries. -->
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-node</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-control-plane</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-router</artifactId><optional>true</optional></dependency>
+    <!-- The client gets the transport with its own copy of Netty, and leaves the application's version alone. -->
+    <dependency>
+      <groupId>io.kvasir</groupId>
+      <artifactId>kvasir-client</artifactId>
+      <exclusions><exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>provided</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The jars and the index that ServerLoader reads. -->
+            <id>bundle-servers</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-dependencies</goal><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeArtifactIds>kvasir-client,grpc-netty-shaded</excludeArtifactIds>
+              <overWriteSnapshots>true</overWriteSnapshots>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/kvasir/servers</outputDirectory>
+              <outputFile>${project.build.outputDirectory}/META-INF/kvasir/servers/index.txt</outputFile>
+              <prefix>.</prefix>
+              <fileSeparator>/</fileSeparator>
+              <pathSeparator>,</pathSeparator>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><archive><compress>false</compress></archive></configuration>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

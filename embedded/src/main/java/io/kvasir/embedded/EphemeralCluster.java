@@ -1,20 +1,9 @@
 package io.kvasir.embedded;
 
-import io.kvasir.archive.store.ArchiveLocation;
-import io.kvasir.control.app.ControlPlane;
-import io.kvasir.control.app.ControlPlaneConfig;
+import io.kvasir.embedded.internal.ServerLoader;
+import io.kvasir.embedded.internal.Servers;
 import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.node.app.NodeConfig;
-import io.kvasir.node.app.StorageNode;
-import io.kvasir.node.store.rocksdb.NativeLibrary;
-import io.kvasir.router.app.Router;
-import io.kvasir.router.app.RouterConfig;
-import io.kvasir.runtime.file.DirectoryContent;
-import io.kvasir.runtime.lifecycle.Closing;
-import io.kvasir.runtime.lifecycle.Polling;
-import io.kvasir.runtime.lifecycle.ProcessEnd;
-import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -22,10 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 
 /// A cluster of one control plane, one storage node and one router in this process. Its data is in
 /// a temporary directory, which is deleted on [#close] or when the JVM exits.
@@ -39,14 +24,9 @@ public final class EphemeralCluster implements AutoCloseable {
     /// A change can take twice the lag, and an index that is 10 s behind throttles its table.
     public static final Duration INDEX_LAG_MAX = Duration.ofSeconds(5);
 
-    private static final Duration POLL = Duration.ofMillis(5);
-    private static final Executor OWN_THREAD =
-            task -> Thread.ofPlatform().name("kvasir-start").start(task);
-
     private final Lifetime lifetime;
     private final String host;
-    private final Ports ports;
-    private final Path archive;
+    private final Servers.Addresses addresses;
 
     /// The ports that a cluster listens on.
     ///
@@ -131,12 +111,12 @@ public final class EphemeralCluster implements AutoCloseable {
 
     /// The cluster's resources, which its owner or the JVM's shutdown closes once.
     private static final class Lifetime {
-        private final Closing parts = new Closing();
+        private final Servers servers = ServerLoader.newServers();
         private final Thread hook =
                 Thread.ofPlatform().name("kvasir-shutdown").unstarted(this::close);
 
         synchronized void close() {
-            parts.close();
+            servers.close();
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);
             } catch (IllegalStateException shuttingDown) {
@@ -149,127 +129,33 @@ public final class EphemeralCluster implements AutoCloseable {
         return new Builder();
     }
 
-    /// The operating system picks all internal ports, so concurrent starts cannot collide. The node
-    /// and the router therefore start after the control plane, whose address they need.
     private EphemeralCluster(Builder options, Lifetime lifetime) throws IOException {
         this.lifetime = lifetime;
         this.host = TrialSettings.reachable(options.host);
-        Closing parts = lifetime.parts;
-        Path directory = DirectoryContent.newDirectory(null, "kvasir-ephemeral");
-        parts.add(() -> DirectoryContent.delete(directory));
-        this.archive = directory.resolve("archive");
-        CompletableFuture<Void> library =
-                CompletableFuture.runAsync(NativeLibrary::load, OWN_THREAD);
-        parts.add(() -> library.exceptionally(_ -> null).join());
-        ControlPlane control = parts.add(ControlPlane.start(controlPlane(directory, options)));
-        NodeConfig nodeConfig = node(directory, control);
-        StorageNode.Hooks hooks = StorageNode.Hooks.withIndexLag(options.indexLag);
-        CompletableFuture<StorageNode> starting =
-                library.thenApplyAsync(
-                        _ -> StorageNode.start(nodeConfig, ProcessEnd::inDoubt, hooks), OWN_THREAD);
-        parts.add(() ->
-                starting.thenApply(Optional::of)
-                        .exceptionally(_ -> Optional.empty())
-                        .join()
-                        .ifPresent(StorageNode::close));
-        Router router = parts.add(Router.start(router(options, control, archive)));
-        awaitReady(router, started(starting));
-        String console = control.adminAddress();
-        this.ports =
-                new Ports(
-                        router.grpcPort(),
-                        router.httpPort(),
-                        router.dynamodbPort(),
-                        Integer.parseInt(console.substring(console.lastIndexOf(':') + 1)));
-    }
-
-    private static ControlPlaneConfig controlPlane(Path directory, Builder options) {
-        return ControlPlaneConfig.from(
-                settings(
-                        Map.of(
-                                "data",
-                                directory.resolve("control-plane").toString(),
-                                "grpc-port",
-                                "0",
-                                "raft-port",
-                                "0",
-                                "http-port",
-                                "0",
-                                "console-data",
-                                Boolean.toString(options.consoleData),
-                                "replication-factor",
-                                "1")));
-    }
-
-    /// Startup and most table changes take a few heartbeats, so their interval is short.
-    private static NodeConfig node(Path directory, ControlPlane control) {
-        Map<String, String> values =
-                new HashMap<>(
-                        Map.of(
-                                "data", directory.resolve("node").toString(),
-                                "storage-port", "0",
-                                "raft-port", "0",
-                                "http-port", "0",
-                                "control-planes", control.grpcAddress(),
-                                "heartbeat", "100ms"));
-        TrialSettings.limitMemory(values);
-        return NodeConfig.from(settings(values));
-    }
-
-    private static RouterConfig router(Builder options, ControlPlane control, Path archive) {
-        Map<String, String> values = new HashMap<>(options.router);
-        values.put("host", options.host);
-        values.putIfAbsent("archives", "local=" + ArchiveLocation.of(archive));
-        values.put("control-planes", control.grpcAddress());
-        return RouterConfig.from(settings(values));
-    }
-
-    private static Settings settings(Map<String, String> values) {
-        return Settings.load(Optional.empty(), Map.of(), values);
-    }
-
-    private static StorageNode started(CompletableFuture<StorageNode> starting) {
-        try {
-            return starting.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
-    }
-
-    private static void awaitReady(Router router, StorageNode node) {
-        Duration timeout = TrialSettings.READY_TIMEOUT;
-        if (!Polling.until(
-                () -> router.notReady().isEmpty() && leadsPartition(node), POLL, timeout)) {
-            throw new IllegalStateException(
-                    "the cluster is not ready after %d s: %s"
-                            .formatted(
-                                    timeout.toSeconds(),
-                                    router.notReady().orElse("its partition has no leader")));
-        }
-    }
-
-    private static boolean leadsPartition(StorageNode node) {
-        return node.replicas().all().stream().anyMatch(replica -> replica.leadership().ready());
+        Map<String, String> router = new HashMap<>(options.router);
+        router.put("host", options.host);
+        this.addresses = lifetime.servers.start(router, options.consoleData, options.indexLag);
     }
 
     /// The `host:port` of the gRPC API.
     public String grpcEndpoint() {
-        return host + ":" + ports.grpc();
+        return host + ":" + addresses.grpc();
     }
 
     /// The URL of the DynamoDB endpoint, which accepts any credentials.
     public URI dynamoDbEndpoint() {
-        return URI.create("http://" + host + ":" + ports.dynamoDb());
+        return URI.create("http://" + host + ":" + addresses.dynamoDb());
     }
 
     /// The default directory of the archive `local`, for backups, exports and files to import. It
     /// exists once something is written to it.
     public Path archive() {
-        return archive;
+        return addresses.archive();
     }
 
     public Ports ports() {
-        return ports;
+        return new Ports(
+                addresses.grpc(), addresses.http(), addresses.dynamoDb(), addresses.console());
     }
 
     /// Stops the servers and deletes their data. Idempotent.

@@ -1,10 +1,11 @@
 package io.kvasir.client.transport;
 
 import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.Errors;
@@ -105,10 +106,10 @@ public final class Connector implements AutoCloseable {
     }
 
     /// Returns a channel builder with gRPC's default limits.
-    public NettyChannelBuilder builder(String endpoint) {
-        NettyChannelBuilder builder =
-                NettyChannelBuilder.forTarget("dns:///" + endpoint, channelCredentials)
-                        .directExecutor();
+    public ManagedChannelBuilder<?> builder(String endpoint) {
+        // Either of grpc-netty and grpc-netty-shaded, whichever is on the class path.
+        ManagedChannelBuilder<?> builder =
+                Grpc.newChannelBuilder("dns:///" + endpoint, channelCredentials).directExecutor();
         if (user.isPresent()) {
             Metadata headers = new Metadata();
             headers.put(AUTHORIZATION, user.get().authorization());

@@ -5,7 +5,6 @@ import io.grpc.StatusRuntimeException;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailure;
-import io.netty.handler.ssl.NotSslRecordException;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Objects;
@@ -82,7 +81,8 @@ public final class Endpoints {
     private static Optional<String> tlsMode(List<Throwable> causes) {
         for (Throwable cause : causes) {
             String message = String.valueOf(cause.getMessage());
-            if (cause instanceof NotSslRecordException) {
+            // By name, because a shaded Netty has another package.
+            if (cause.getClass().getSimpleName().equals("NotSslRecordException")) {
                 return Optional.of(
                         "does not serve TLS; connect without it, or set client-tls on the router");
             }

@@ -1,4 +1,5 @@
-/// Definitions that the temporary cluster shares with the launcher. Not an API for applications.
+/// The servers of the temporary cluster, and the definitions that it shares with the launcher. Not
+/// an API for applications.
 @NullMarked
 package io.kvasir.embedded.internal;
 
