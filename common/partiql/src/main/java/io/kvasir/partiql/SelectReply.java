@@ -82,6 +82,13 @@ public record SelectReply(
             page.items().forEach(item -> add(item, filter));
         }
 
+        void addWithoutCharge(ReplyInfo read) {
+            info =
+                    info.and(
+                            new ReplyInfo(
+                                    read.session(), read.stalenessMillis(), 0, read.cached()));
+        }
+
         void add(Item key, GetReply reply, Optional<Condition> filter) {
             info = info.and(reply.info());
             if (reply.item().isPresent()) {

@@ -204,7 +204,17 @@ public final class SelectRun {
                                                 plan.descending(),
                                                 wanted),
                                         caller));
-        reply.add(page, tested);
+        // The previous call stopped at this read's last item, which it could not know. DynamoDB
+        // charges its minimum only for the reads that follow.
+        boolean wasComplete =
+                at.after().isPresent()
+                        && page.scannedCount() == 0
+                        && page.lastEvaluatedKey().isEmpty();
+        if (wasComplete && at.read() + 1 < plan.reads().size()) {
+            reply.addWithoutCharge(page.info());
+        } else {
+            reply.add(page, tested);
+        }
         return page.lastEvaluatedKey().isPresent()
                 ? new SelectCursor(at.read(), page.lastEvaluatedKey())
                 : new SelectCursor(at.read() + 1, Optional.empty());
