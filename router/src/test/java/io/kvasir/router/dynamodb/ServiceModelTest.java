@@ -258,7 +258,10 @@ class ServiceModelTest {
         long modelledMax =
                 theirs.getTrait(LengthTrait.class).flatMap(LengthTrait::getMax).orElse(-1L);
         boolean sameMin = min == modelledMin || (min <= 0 && modelledMin <= 0);
-        boolean sameMax = max == modelledMax || at.endsWith("AttributesToGet");
+        boolean sameMax =
+                max == modelledMax
+                        || at.endsWith("AttributesToGet")
+                        || at.endsWith("ExpressionAttributeNames");
         expect(sameMin && sameMax, at + " length");
     }
 

@@ -4,7 +4,6 @@ import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.ItemSize;
-import io.kvasir.model.item.ItemValidator;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,7 +48,14 @@ public final class Substitutions {
                                     + " contains invalid value: Empty attribute name for key "
                                     + name.getKey());
                 }
-                ItemValidator.requireNameLength(name.getValue());
+                if (ItemSize.utf8Length(name.getValue()) > Limits.ATTRIBUTE_NAME_BYTES_MAX) {
+                    throw new InvalidArgumentException(
+                            NAMES
+                                    + " contains invalid value: Attribute name is too large, must be less than "
+                                    + (Limits.ATTRIBUTE_NAME_BYTES_MAX + 1)
+                                    + " bytes for key "
+                                    + name.getKey());
+                }
                 bytes += ItemSize.utf8Length(name.getKey()) + ItemSize.utf8Length(name.getValue());
             }
             requireSize(NAMES, bytes);

@@ -168,8 +168,8 @@ public final class Core {
 
     /// Parses a table name or ARN that has passed the shape's constraints.
     ///
-    /// @throws DynamoDbException ValidationException if the name is too short,
-    ///   ResourceNotFoundException if the ARN is not a table's
+    /// @throws DynamoDbException ValidationException if the name is too short, or the ARN is not a
+    ///   table's
     public static TableName name(String nameOrArn) {
         String name = nameOrArn;
         if (nameOrArn.startsWith("arn:")) {
@@ -183,9 +183,13 @@ public final class Core {
                             + " length greater than or equal to "
                             + Limits.TABLE_NAME_CHARS_MIN);
         }
-        if (name.length() < Limits.TABLE_NAME_CHARS_MIN || name.indexOf('/') >= 0) {
-            throw DynamoDbException.of(DynamoDbErrorType.RESOURCE_NOT_FOUND, NOT_FOUND);
+        try {
+            return new TableName(name);
+        } catch (InvalidArgumentException e) {
+            throw DynamoDbException.validation(
+                    "Invalid TableArn: "
+                            + ErrorText.value(nameOrArn)
+                            + " is not the ARN of a table");
         }
-        return new TableName(name);
     }
 }

@@ -173,7 +173,8 @@ final class IndexDefinitions {
         // DynamoDB lists the names in HashSet order.
         Set<String> used = new HashSet<>(KeySchemaCheck.names(request.structures("KeySchema")));
         wanted.forEach(index -> used.addAll(KeySchemaCheck.names(index.structures("KeySchema"))));
-        if (!wanted.isEmpty() && !used.containsAll(defined)) {
+        // A misspelt key also leaves a definition unused; the index's own check names that key.
+        if (!wanted.isEmpty() && defined.containsAll(used) && !used.containsAll(defined)) {
             throw invalid(
                     "Some AttributeDefinitions are not used. AttributeDefinitions: "
                             + defined
