@@ -85,6 +85,8 @@ public final class ThroughputCodec {
                         .setOnDemandAtMs(millis(history.onDemandAt()))
                         .setTableClassAtMs(millis(history.tableClassAt()))
                         .setInsightsAtMs(millis(history.insightsAt()))
+                        .setWarmPeakReadUnits(history.warmPeak().readUnits())
+                        .setWarmPeakWriteUnits(history.warmPeak().writeUnits())
                         .build());
     }
 
@@ -98,7 +100,8 @@ public final class ThroughputCodec {
                 wire.getDecreases(),
                 time(wire.getOnDemandAtMs()),
                 time(wire.getTableClassAtMs()),
-                time(wire.getInsightsAtMs()));
+                time(wire.getInsightsAtMs()),
+                new WarmThroughput(wire.getWarmPeakReadUnits(), wire.getWarmPeakWriteUnits()));
     }
 
     private static long millis(Optional<Instant> time) {

@@ -35,7 +35,11 @@ final class ThroughputChanges {
         check(state, changed.table());
         return state.level().has(Level.THROUGHPUT_SETTINGS)
                 ? changed.with(
-                        changed.table().changedFrom(before, at.truncatedTo(ChronoUnit.MILLIS)))
+                        changed.table()
+                                .changedFrom(
+                                        before,
+                                        at.truncatedTo(ChronoUnit.MILLIS),
+                                        state.level().has(Level.WARM_PEAKS)))
                 : changed;
     }
 

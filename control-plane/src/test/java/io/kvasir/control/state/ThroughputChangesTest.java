@@ -222,4 +222,22 @@ class ThroughputChangesTest {
         assertThat(wire.hasHistory() || wire.getSettings().hasThroughput()).isFalse();
         assertThat(wire.getIndexes(0).hasHistory() || wire.getIndexes(0).hasThroughput()).isFalse();
     }
+
+    @Test
+    void recordsThePeakOfWarmThroughputOnlyFromItsLevel() {
+        for (Level level : List.of(Level.GLOBAL_TABLES, Level.WARM_PEAKS)) {
+            state = atLevel(level);
+            create(new Capacity.Provisioned(80, 60));
+            change(TableChange.builder().capacity(FIVE).build());
+
+            assertThat(table().history().warmPeak())
+                    .isEqualTo(
+                            level.equals(Level.WARM_PEAKS)
+                                    ? new WarmThroughput(80, 60)
+                                    : WarmThroughput.NONE);
+            assertThat(table().settings().throughput())
+                    .as("causes no split")
+                    .isEqualTo(ThroughputSettings.DEFAULT);
+        }
+    }
 }

@@ -282,4 +282,17 @@ class ThroughputTest {
         assertThat(table.send("ListContributorInsights", "NextToken:'?'").toString())
                 .contains("Invalid NextToken");
     }
+
+    @Test
+    void warmThroughputKeepsItsHighestValue() {
+        table.create(units(80, 6), units(7, 60));
+        table.call("UpdateTable", units(8, 9));
+        updateIndex(units(70, 6));
+        table.call("UpdateTable", units(5, 5));
+
+        assertWarm("", 80, 9);
+        assertWarm(INDEX, 70, 60);
+        assertThat(table.call("UpdateTable", "WarmThroughput:{ReadUnitsPerSecond:79}").toString())
+                .contains("lower than current WarmThroughput");
+    }
 }

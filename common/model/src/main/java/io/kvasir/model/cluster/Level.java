@@ -52,6 +52,9 @@ public record Level(int value) implements Comparable<Level> {
     /// Control planes record when the shared settings of global tables were changed.
     public static final Level SETTING_TIMES = new Level(8);
 
+    /// Tables record their highest warm throughput.
+    public static final Level WARM_PEAKS = SETTING_TIMES;
+
     /// The tombstones of global tables record when TTL deleted their items.
     public static final Level DATED_TTL_TOMBSTONES = SETTING_TIMES;
 

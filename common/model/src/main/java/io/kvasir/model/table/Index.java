@@ -158,9 +158,10 @@ public record Index(
                 history);
     }
 
-    Index changedFrom(Index before, Instant tableCreatedAt, Instant at) {
+    Index changedFrom(Index before, Instant tableCreatedAt, Instant at, boolean keepsWarm) {
         SettingsHistory recorded =
-                history.withCapacity(before.capacity, capacity, tableCreatedAt, at)
+                (keepsWarm ? history.keepingWarm(before.capacity, capacity) : history)
+                        .withCapacity(before.capacity, capacity, tableCreatedAt, at)
                         .withInsights(before.throughput, throughput, at);
         return new Index(
                 name,

@@ -13,6 +13,8 @@ import java.util.Optional;
 /// @param decreases the number of decreases on the UTC day of `decreasedAt`
 /// @param onDemandAt the start of the latest on-demand period; empty if the billing mode never
 ///   changed
+/// @param warmPeak the highest warm throughput that an earlier capacity implied; zeros if none was
+///   higher than its successor's
 @RecordBuilder
 public record SettingsHistory(
         Optional<Instant> increasedAt,
@@ -20,7 +22,8 @@ public record SettingsHistory(
         int decreases,
         Optional<Instant> onDemandAt,
         Optional<Instant> tableClassAt,
-        Optional<Instant> insightsAt)
+        Optional<Instant> insightsAt,
+        WarmThroughput warmPeak)
         implements SettingsHistoryBuilder.With {
     public static final SettingsHistory NONE =
             new SettingsHistory(
@@ -30,6 +33,35 @@ public record SettingsHistory(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
+
+    /// Creates a history without a peak of warm throughput.
+    public SettingsHistory(
+            Optional<Instant> increasedAt,
+            Optional<Instant> decreasedAt,
+            int decreases,
+            Optional<Instant> onDemandAt,
+            Optional<Instant> tableClassAt,
+            Optional<Instant> insightsAt) {
+        this(
+                increasedAt,
+                decreasedAt,
+                decreases,
+                onDemandAt,
+                tableClassAt,
+                insightsAt,
+                WarmThroughput.NONE);
+    }
+
+    /// Returns the warm throughput to report. As in DynamoDB, less capacity does not lower it.
+    public WarmThroughput warm(ThroughputSettings settings, Capacity capacity) {
+        return WarmThroughput.NONE.effective(capacity).max(settings.warm()).max(warmPeak);
+    }
+
+    SettingsHistory keepingWarm(Capacity before, Capacity after) {
+        WarmThroughput next = WarmThroughput.NONE.effective(after);
+        WarmThroughput peak = warmPeak.max(WarmThroughput.NONE.effective(before));
+        return next.max(peak).equals(next) ? this : withWarmPeak(peak);
+    }
 
     /// Returns the number of decreases on the UTC day of `now`.
     public int decreasesOn(Instant now) {
@@ -57,7 +89,8 @@ public record SettingsHistory(
                 isDecrease ? decreasesOn(at) + 1 : decreases,
                 onDemand,
                 tableClassAt,
-                insightsAt);
+                insightsAt,
+                warmPeak);
     }
 
     SettingsHistory withTableClass(TableClass before, TableClass after, Instant at) {

@@ -151,16 +151,25 @@ public record Table(
     /// Returns a copy whose history, and that of its indexes, records the differences from `before`
     /// as changes at the given time.
     public Table changedFrom(Table before, Instant at) {
+        return changedFrom(before, at, true);
+    }
+
+    /// @param keepsWarm whether to record the peak of warm throughput, which needs a cluster level
+    public Table changedFrom(Table before, Instant at, boolean keepsWarm) {
         TableSettings old = before.settings;
         SettingsHistory recorded =
-                history.withCapacity(old.capacity(), settings.capacity(), createdAt, at)
+                (keepsWarm ? history.keepingWarm(old.capacity(), settings.capacity()) : history)
+                        .withCapacity(old.capacity(), settings.capacity(), createdAt, at)
                         .withTableClass(old.tableClass(), settings.tableClass(), at)
                         .withInsights(old.throughput(), settings.throughput(), at);
         List<Index> changed =
                 indexes.stream()
                         .map(index ->
                                 index.changedFrom(
-                                        before.index(index.name()).orElse(index), createdAt, at))
+                                        before.index(index.name()).orElse(index),
+                                        createdAt,
+                                        at,
+                                        keepsWarm))
                         .toList();
         return withIndexes(changed).withHistory(recorded);
     }

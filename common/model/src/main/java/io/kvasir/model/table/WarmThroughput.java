@@ -31,6 +31,11 @@ public record WarmThroughput(long readUnits, long writeUnits) {
                 writeUnits == 0 ? fallback.writeUnits : writeUnits);
     }
 
+    WarmThroughput max(WarmThroughput other) {
+        return new WarmThroughput(
+                Math.max(readUnits, other.readUnits), Math.max(writeUnits, other.writeUnits));
+    }
+
     /// Returns the values to report: unset ones default to the provisioned units, or to
     /// [#ON_DEMAND].
     public WarmThroughput effective(Capacity capacity) {

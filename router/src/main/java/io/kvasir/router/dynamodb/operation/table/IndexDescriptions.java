@@ -69,7 +69,8 @@ record IndexDescriptions(Table table, TableArn arn, Instant now) {
         if (!isNew && state == Index.State.CREATING) {
             reply.flag("Backfilling", true);
         }
-        WarmThroughputs.write(reply, index.throughput(), index.capacity(), state.name());
+        WarmThroughputs.write(
+                reply, index.history().warm(index.throughput(), index.capacity()), state.name());
     }
 
     private static void projection(JsonReply reply, IndexProjection projection) throws IOException {

@@ -99,7 +99,8 @@ final class IndexUpdates {
             if (update.has("Update")) {
                 Structure action = action(update, "Update");
                 Index index = required(action, "update");
-                WarmThroughputs.ofUpdated(action, index.throughput(), index.capacity())
+                WarmThroughputs.ofUpdated(
+                                action, index.history().warm(index.throughput(), index.capacity()))
                         .ifPresent(changes::add);
             }
         }

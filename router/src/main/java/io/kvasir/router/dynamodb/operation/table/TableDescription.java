@@ -166,7 +166,10 @@ public record TableDescription(Table table, TableArn arn, Instant now, String re
         // Warm throughput changes at once, so it is never UPDATING.
         Table.State status =
                 table.state() == Table.State.UPDATING ? Table.State.ACTIVE : table.state();
-        WarmThroughputs.write(reply, table.settings().throughput(), capacity, status.name());
+        WarmThroughputs.write(
+                reply,
+                table.history().warm(table.settings().throughput(), capacity),
+                status.name());
     }
 
     /// DynamoDB omits the summary for a table that has never been on demand.

@@ -125,7 +125,8 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
         }
         TableChange.Builder builder = TableSettingMember.readAll(request);
         capacity.ifPresent(builder::capacity);
-        WarmThroughputs.ofUpdated(request, table.settings().throughput(), present)
+        WarmThroughputs.ofUpdated(
+                        request, table.history().warm(table.settings().throughput(), present))
                 .ifPresent(builder::throughput);
         updates.throughputChanges().forEach(builder::throughput);
         TableChange settings = builder.build().with(indexes);

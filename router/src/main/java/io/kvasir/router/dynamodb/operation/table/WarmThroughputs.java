@@ -41,10 +41,8 @@ final class WarmThroughputs {
     /// Returns the change of an existing table or index, or empty if the request names none.
     ///
     /// @param owner the request, or its update of an index
-    static Optional<ThroughputChange> ofUpdated(
-            Structure owner, ThroughputSettings present, Capacity capacity) {
-        WarmThroughput wanted =
-                parse(owner, present.warm().effective(capacity), _ -> BELOW_CURRENT);
+    static Optional<ThroughputChange> ofUpdated(Structure owner, WarmThroughput present) {
+        WarmThroughput wanted = parse(owner, present, _ -> BELOW_CURRENT);
         return wanted.equals(WarmThroughput.NONE)
                 ? Optional.empty()
                 : Optional.of(
@@ -83,10 +81,8 @@ final class WarmThroughputs {
         return units;
     }
 
-    static void write(
-            JsonReply reply, ThroughputSettings settings, Capacity capacity, String status)
-            throws IOException {
-        WarmThroughput warm = settings.warm().effective(capacity);
+    static void write(JsonReply reply, WarmThroughput warm, String status) throws IOException {
+
         reply.startObject(MEMBER);
         reply.whole("ReadUnitsPerSecond", warm.readUnits());
         reply.whole("WriteUnitsPerSecond", warm.writeUnits());
