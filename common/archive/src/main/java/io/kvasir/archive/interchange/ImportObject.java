@@ -2,6 +2,7 @@ package io.kvasir.archive.interchange;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.google.common.io.CountingInputStream;
+import io.kvasir.archive.json.DataPipelineJson;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.RecordSource;
@@ -10,6 +11,7 @@ import io.kvasir.archive.text.StrictGzipStream;
 import io.kvasir.archive.text.TextEncoding;
 import io.kvasir.archive.text.TextLines;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.MapValue;
 import io.kvasir.proto.internal.v1.ImportRequest;
 import java.io.BufferedInputStream;
@@ -123,15 +125,29 @@ public final class ImportObject implements RecordSource, AutoCloseable {
                 throw new InvalidArgumentException(
                         "the line is longer than " + LINE_CHARS_MAX + " characters");
             }
-            if (!(JsonItems.readValue(readable(line.text())) instanceof MapValue(var members)
-                    && members.get("Item") instanceof MapValue item)) {
-                throw new InvalidArgumentException(
-                        "each line must be {\"Item\":{...}}, as in a full export");
-            }
+            MapValue item =
+                    item(DataPipelineJson.readValue(readable(line.text())))
+                            .orElseThrow(() ->
+                                    new InvalidArgumentException(
+                                            "each line must be {\"Item\":{...}}, as in a full export"));
             return new SourceRecord.Good(line.number(), JsonItems.item(item, JsonFormat.DYNAMODB));
         } catch (InvalidArgumentException e) {
             return new SourceRecord.Bad(line.number(), String.valueOf(e.getMessage()), "");
         }
+    }
+
+    /// The lines of Data Pipeline and EMR exports have no wrapper.
+    private static Optional<MapValue> item(AttributeValue line) {
+        if (!(line instanceof MapValue document)) {
+            return Optional.empty();
+        }
+        Optional<MapValue> wrapped =
+                document.entries().get("Item") instanceof MapValue item
+                        ? Optional.of(item)
+                        : Optional.empty();
+        return wrapped.isPresent() && document.entries().size() == 1
+                ? wrapped
+                : DataPipelineJson.converted(document).or(() -> wrapped);
     }
 
     static String readable(String text) {

@@ -141,4 +141,13 @@ class ImportObjectTest {
         }
         return records;
     }
+
+    @Test
+    void readsExportsOfDataPipelineAndEmr() throws IOException {
+        String content =
+                "{'id':{'n':'1'},'Item':{'l':[{'bOOL':true}]}}\nid\3{'n':'2'}\2a\3{'m':{'s':{'s':'x'}}}\n";
+
+        assertThat(read(content.replace('\'', '"').getBytes(UTF_8)))
+                .containsExactly("{\"id\":1,\"Item\":[true]}", "{\"id\":2,\"a\":{\"s\":\"x\"}}");
+    }
 }

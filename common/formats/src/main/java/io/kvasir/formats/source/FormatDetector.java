@@ -1,5 +1,6 @@
 package io.kvasir.formats.source;
 
+import io.kvasir.archive.json.DataPipelineJson;
 import io.kvasir.archive.text.RecordSource;
 import io.kvasir.archive.text.TextEncoding;
 import io.kvasir.formats.source.ImportSource.Format;
@@ -34,6 +35,11 @@ record FormatDetector(
     Detected of(Reader text) throws IOException {
         if (start.isBlank() && isWhole) {
             return new Detected(Optional::empty, "no records");
+        }
+        boolean isTyped = source.format() == Format.AUTO || source.format() == Format.DYNAMODB;
+        if (isTyped && DataPipelineJson.isHiveLine(start)) {
+            JsonRecords records = new JsonRecords(schema, Format.DYNAMODB, encoding);
+            return new Detected(new JsonLinesSource(text, records), "an EMR export");
         }
         return isJson() ? json(text) : table(text);
     }

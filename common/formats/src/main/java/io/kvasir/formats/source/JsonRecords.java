@@ -2,6 +2,7 @@ package io.kvasir.formats.source;
 
 import static java.util.Objects.requireNonNull;
 
+import io.kvasir.archive.json.DataPipelineJson;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.text.SourceRecord;
@@ -49,8 +50,10 @@ final class JsonRecords {
             return new SourceRecord.Bad(line, encoding.unreadable(), "");
         }
         try {
-            if (JsonItems.readValue(text) instanceof MapValue document) {
-                return new SourceRecord.Good(line, item(line, unwrapped(line, document)));
+            if (DataPipelineJson.readValue(text) instanceof MapValue document) {
+                MapValue item =
+                        fromDataPipeline(document).orElseGet(() -> unwrapped(line, document));
+                return new SourceRecord.Good(line, item(line, item));
             }
             return new SourceRecord.Bad(line, "an item must be a JSON object", text);
         } catch (InvalidArgumentException e) {
@@ -60,6 +63,13 @@ final class JsonRecords {
 
     List<String> warnings() {
         return warnings.messages();
+    }
+
+    /// In plain JSON such a document would be invalid, because a key is never a map.
+    private Optional<MapValue> fromDataPipeline(MapValue document) {
+        return format == Format.AUTO || format == Format.DYNAMODB
+                ? DataPipelineJson.converted(document).filter(this::hasKey)
+                : Optional.empty();
     }
 
     private MapValue unwrapped(long line, MapValue document) {

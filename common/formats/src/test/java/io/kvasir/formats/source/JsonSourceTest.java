@@ -210,4 +210,20 @@ class JsonSourceTest {
     private InputFile json(String text) throws IOException {
         return InputFile.of(directory, "parts.json", text.replace('\'', '"'));
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'id':{'s':'A1'},'n':{'nS':['3']},'m':{'m':{'s':{'l':[{'bOOL':true},{'nULLValue':true},{'b':'AQ=='}]}}}}\n",
+                "id\3{'s':'A1'}\2n\3{'nS':['3']}\2m\3{'m':{'s':{'l':[{'bOOL':true},{'nULL':true},{'b':'AQ=='}]}}}\n"
+            })
+    void readsExportsOfDataPipelineAndEmrWithTheirTypes(String text) throws IOException {
+        Read typed =
+                json("{'id':{'S':'A1'},'n':{'NS':['3']},'m':{'M':{'s':{'L':[{'BOOL':true},{'NULL':true},{'B':'AQ=='}]}}}}")
+                        .read();
+
+        assertThat(InputFile.of(directory, "part-00000", text.replace('\'', '"')).read().items())
+                .isEqualTo(typed.items())
+                .hasSize(1);
+    }
 }
