@@ -75,3 +75,37 @@ resource "aws_dynamodb_resource_policy" "orders" {
     }]
   })
 }
+
+locals {
+  scaled = {
+    table = { id = "table/${aws_dynamodb_table.orders.name}", kind = "Read", min = 5 }
+    index = { id = "table/${aws_dynamodb_table.orders.name}/index/by-day", kind = "Write", min = 8 }
+  }
+}
+
+resource "aws_appautoscaling_target" "orders" {
+  for_each           = local.scaled
+  service_namespace  = "dynamodb"
+  resource_id        = each.value.id
+  scalable_dimension = "dynamodb:${each.key}:${each.value.kind}CapacityUnits"
+  min_capacity       = each.value.min
+  max_capacity       = 100
+}
+
+resource "aws_appautoscaling_policy" "orders" {
+  for_each           = local.scaled
+  name               = "utilization:${each.value.id}"
+  policy_type        = "TargetTrackingScaling"
+  service_namespace  = "dynamodb"
+  resource_id        = aws_appautoscaling_target.orders[each.key].resource_id
+  scalable_dimension = aws_appautoscaling_target.orders[each.key].scalable_dimension
+
+  target_tracking_scaling_policy_configuration {
+    target_value      = 60
+    scale_in_cooldown = 30
+
+    predefined_metric_specification {
+      predefined_metric_type = "DynamoDB${each.value.kind}CapacityUtilization"
+    }
+  }
+}

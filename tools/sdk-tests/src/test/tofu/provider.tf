@@ -19,6 +19,7 @@ provider "aws" {
   skip_requesting_account_id  = true
 
   endpoints {
-    dynamodb = var.endpoint
+    appautoscaling = var.endpoint
+    dynamodb       = var.endpoint
   }
 }

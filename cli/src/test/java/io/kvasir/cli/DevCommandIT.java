@@ -7,6 +7,10 @@ import io.kvasir.cli.KvasirProcess.Ran;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,6 +105,57 @@ class DevCommandIT {
                             "item", "get", "Products", "p-001", "--strong", endpoint(cluster));
             assertThat(get.out()).contains("Changed");
             cluster.stop(STOP_SECONDS_MAX);
+        }
+    }
+
+    @Test
+    void isolatedClusterKeepsTablesAndBackupsOfKeysApartAndEchoesKmsKeys() throws Exception {
+        String create =
+                """
+                {"TableName": "Orders", "BillingMode": "PAY_PER_REQUEST",
+                 "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],
+                 "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}],
+                 "SSESpecification": {"Enabled": true, "KMSMasterKeyId": "alias/shop"}}
+                """;
+        try (KvasirProcess cluster = dev("--ephemeral", "--isolate")) {
+            URI uri =
+                    URI.create(
+                            cluster.awaitLine("DynamoDB").replaceFirst(".*(http://\\S+).*", "$1"));
+            // The health check of the Compose file in docs/TESTING.md.
+            KvasirProcess.ok("table", "list", endpoint(cluster));
+            for (String key : List.of("one", "two")) {
+                assertThat(call(uri, key, "ListBackups", "{}")).doesNotContain("Orders");
+                assertThat(call(uri, key, "CreateTable", create))
+                        .contains(":table/Orders", ":alias/shop");
+                assertThat(
+                                call(
+                                        uri,
+                                        key,
+                                        "CreateBackup",
+                                        "{\"TableName\": \"Orders\", \"BackupName\": \"first\"}"))
+                        .contains(":table/Orders/backup/");
+                assertThat(call(uri, key, "ListBackups", "{}")).containsOnlyOnce("\"Orders\"");
+            }
+        }
+    }
+
+    private static String call(URI endpoint, String key, String operation, String body)
+            throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(endpoint)
+                        .header("Content-Type", "application/x-amz-json-1.0")
+                        .header("X-Amz-Target", "DynamoDB_20120810." + operation)
+                        .header("X-Amz-Date", "20260101T000000Z")
+                        .header(
+                                "Authorization",
+                                "AWS4-HMAC-SHA256 Credential="
+                                        + key
+                                        + "/20260101/us-east-1/dynamodb/aws4_request, SignedHeaders=host, Signature=0")
+                        .POST(HttpRequest.BodyPublishers.ofString(body))
+                        .build();
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
         }
     }
 

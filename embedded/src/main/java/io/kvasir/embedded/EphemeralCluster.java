@@ -38,7 +38,7 @@ public final class EphemeralCluster implements AutoCloseable {
     /// all earlier writes.
     public static final class Builder {
         private final Map<String, String> router =
-                new HashMap<>(Map.of("strong-index-reads", "true"));
+                new HashMap<>(Map.of("strong-index-reads", "true", "dynamodb-lenient", "true"));
         private String host = TrialSettings.LOOPBACK;
         private boolean consoleData;
         private Duration indexLag = Duration.ZERO;
@@ -65,6 +65,12 @@ public final class EphemeralCluster implements AutoCloseable {
         /// default it is a directory that is deleted with the data.
         public Builder archive(String location) {
             router.put("archives", "local=" + location);
+            return this;
+        }
+
+        /// Gives each access key and region its own tables at the DynamoDB endpoint.
+        public Builder isolate() {
+            router.put("dynamodb-isolate", "true");
             return this;
         }
 

@@ -140,6 +140,12 @@ public final class DevCommand implements Callable<Integer> {
                     "Throttle requests above a table's provisioned capacity or on-demand maximum, as DynamoDB does.")
     private boolean enforceCapacity;
 
+    @Option(
+            names = "--isolate",
+            description =
+                    "Give each access key and region its own tables at the DynamoDB endpoint, so that test suites can run in parallel.")
+    private boolean isolate;
+
     @Mixin private TrialOptions trial = new TrialOptions();
 
     public DevCommand(Screen screen) {
@@ -167,6 +173,10 @@ public final class DevCommand implements Callable<Integer> {
         Path directory = (data == null ? Path.of("data") : data).toAbsolutePath().normalize();
         trial.validate(ephemeral ? 0 : LocalRegions.open(directory).clusters().size());
         requireFree("--console-port", trial.requiredConsolePort());
+        if (isolate && (sampleData || trial.hasSeveralRegions())) {
+            throw new InvalidArgumentException(
+                    "--isolate shares no table, so it cannot be combined with --sample-data or --regions");
+        }
         Started cluster = ephemeral ? startEphemeral(lag) : startIn(directory, lag);
         Deque<AutoCloseable> running = new ArrayDeque<>(List.of(cluster.servers()));
         AutoCloseable stop =
@@ -260,6 +270,9 @@ public final class DevCommand implements Callable<Integer> {
                         .host(host)
                         .ports(grpcPort, httpPort, dynamodbPort);
         lag.ifPresent(options::indexLag);
+        if (isolate) {
+            options.isolate();
+        }
         trial.archive().ifPresent(options::archive);
         EphemeralCluster cluster = options.start();
         return new Started(
@@ -339,7 +352,13 @@ public final class DevCommand implements Callable<Integer> {
                                 config -> StorageNode.start(config, ProcessEnd::inDoubt, hooks)),
                         Map.of(
                                 Role.ROUTER,
-                                Map.of("strong-index-reads", Boolean.toString(lag.isEmpty()))));
+                                Map.of(
+                                        "strong-index-reads",
+                                        Boolean.toString(lag.isEmpty()),
+                                        "dynamodb-lenient",
+                                        "true",
+                                        "dynamodb-isolate",
+                                        Boolean.toString(isolate))));
         int count = first.servers(Role.NODE).size();
         String linked =
                 regions.areLinked()

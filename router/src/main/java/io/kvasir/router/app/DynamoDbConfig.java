@@ -1,5 +1,6 @@
 package io.kvasir.router.app;
 
+import io.kvasir.router.dynamodb.operation.Emulation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.runtime.settings.Settings;
 import java.nio.file.Path;
@@ -11,17 +12,24 @@ import java.util.Optional;
 /// @param account the twelve-digit account in table ARNs
 /// @param credentials a file with one access key id and secret per line; if absent, any credentials
 ///   are accepted
-public record DynamoDbConfig(String region, String account, Optional<Path> credentials) {
+public record DynamoDbConfig(
+        String region, String account, Optional<Path> credentials, Emulation emulation) {
     public static final DynamoDbConfig DEFAULT =
             new DynamoDbConfig(
-                    TableArn.DEFAULT.region(), TableArn.DEFAULT.account(), Optional.empty());
+                    TableArn.DEFAULT.region(),
+                    TableArn.DEFAULT.account(),
+                    Optional.empty(),
+                    Emulation.NONE);
 
     static DynamoDbConfig from(Settings settings) {
         String credentials = settings.text("dynamodb-credentials", "");
         return new DynamoDbConfig(
                 settings.text("dynamodb-region", DEFAULT.region()),
                 settings.text("dynamodb-account", DEFAULT.account()),
-                credentials.isEmpty() ? Optional.empty() : Optional.of(Path.of(credentials)));
+                credentials.isEmpty() ? Optional.empty() : Optional.of(Path.of(credentials)),
+                new Emulation(
+                        settings.flag("dynamodb-isolate", false),
+                        settings.flag("dynamodb-lenient", false)));
     }
 
     TableArn arn() {

@@ -19,6 +19,7 @@ import io.kvasir.router.console.RouterReports;
 import io.kvasir.router.dynamodb.DynamoDbEndpoint;
 import io.kvasir.router.dynamodb.Operations;
 import io.kvasir.router.dynamodb.TracedEndpoint;
+import io.kvasir.router.dynamodb.UnknownMembers;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.grpc.AccessInterceptor;
 import io.kvasir.router.grpc.CacheService;
@@ -135,7 +136,9 @@ public final class Router implements AutoCloseable {
                     jobs.features(),
                     config.dynamodb().arn(),
                     config.requestTimeout(),
-                    Clock.systemUTC());
+                    Clock.systemUTC(),
+                    config.dynamodb().emulation(),
+                    new UnknownMembers(metrics::unknownMember));
         }
 
         BindableService served(BindableService service) {

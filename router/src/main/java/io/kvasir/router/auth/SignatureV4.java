@@ -41,7 +41,7 @@ final class SignatureV4 {
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT);
 
-    private record Scope(String accessKeyId, String date, String region) {}
+    private record Scope(String accessKeyId, String date, String region, String service) {}
 
     /// A key is valid only while its access key still has this secret.
     private record SigningKey(String secret, Bytes key) {
@@ -154,6 +154,7 @@ final class SignatureV4 {
         }
         StringBuilder faults = new StringBuilder();
         String day = signed.date().substring(0, 8);
+        String service = serviceOf(request);
         if (parts[2].isEmpty()) {
             faults.append("Credential should be scoped to a valid region. ");
         }
@@ -189,7 +190,15 @@ final class SignatureV4 {
                     Reason.UNKNOWN_CLIENT,
                     "The security token included in the request is invalid.");
         }
-        return verifySignature(request, signed, new Scope(parts[0], day, parts[2]), secret);
+        return verifySignature(
+                request, signed, new Scope(parts[0], day, parts[2], service), secret);
+    }
+
+    /// Application Auto Scaling shares the endpoint, and its clients sign for their own service.
+    private String serviceOf(HttpRequest request) {
+        return String.valueOf(request.header("x-amz-target")).startsWith("AnyScaleFrontendService.")
+                ? "application-autoscaling"
+                : service;
     }
 
     private static String withoutSlashesAtEnd(String credential) {
@@ -209,7 +218,7 @@ final class SignatureV4 {
                         "\n",
                         ALGORITHM,
                         signed.date(),
-                        String.join("/", scope.date(), scope.region(), service, TERMINATOR),
+                        String.join("/", scope.date(), scope.region(), scope.service(), TERMINATOR),
                         hex(sha256(canonical.getBytes(StandardCharsets.UTF_8))));
         byte[] expected = hex(hmac(key(scope, secret), toSign)).getBytes(StandardCharsets.UTF_8);
         if (MessageDigest.isEqual(expected, signed.signature().getBytes(StandardCharsets.UTF_8))) {
@@ -233,7 +242,7 @@ final class SignatureV4 {
             return known.key().array();
         }
         byte[] day = hmac(("AWS4" + secret).getBytes(StandardCharsets.UTF_8), scope.date());
-        byte[] key = hmac(hmac(hmac(day, scope.region()), service), TERMINATOR);
+        byte[] key = hmac(hmac(hmac(day, scope.region()), scope.service()), TERMINATOR);
         if (keys.size() >= CACHED_KEYS_MAX) {
             keys.clear();
         }

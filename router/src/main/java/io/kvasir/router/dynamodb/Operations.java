@@ -1,6 +1,7 @@
 package io.kvasir.router.dynamodb;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
@@ -8,6 +9,8 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Emulation;
+import io.kvasir.router.dynamodb.operation.Namespace;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.Unsupported;
@@ -21,6 +24,7 @@ import io.kvasir.router.dynamodb.operation.partiql.PartiqlOperations;
 import io.kvasir.router.dynamodb.operation.query.QueryOperations;
 import io.kvasir.router.dynamodb.operation.resource.PolicyOperations;
 import io.kvasir.router.dynamodb.operation.resource.TagOperations;
+import io.kvasir.router.dynamodb.operation.scaling.ApplicationAutoScaling;
 import io.kvasir.router.dynamodb.operation.stream.StreamOperations;
 import io.kvasir.router.dynamodb.operation.table.DisabledFeatures;
 import io.kvasir.router.dynamodb.operation.table.ReplicaUpdates;
@@ -42,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The registry of DynamoDB operations, both implemented and unsupported.
@@ -50,6 +55,10 @@ public final class Operations {
     /// Kinesis and vector search.
     public static final Set<String> NOT_SUPPORTED =
             Set.of(
+                    "CancelBulkOperation",
+                    "DescribeBulkOperation",
+                    "ListBulkOperations",
+                    "StartBulkPutItems",
                     "CreateGlobalTable",
                     "DisableKinesisStreamingDestination",
                     "EnableKinesisStreamingDestination",
@@ -61,15 +70,27 @@ public final class Operations {
     private final Map<String, Operation> byName = new LinkedHashMap<>();
 
     private final Optional<RegionalCalls> regional;
+    private final Function<Call, Namespace> namespaces;
+    private final UnknownMembers unknown;
 
-    private Operations(List<Operation> operations, Optional<RegionalCalls> regional) {
+    private Operations(
+            List<Operation> operations,
+            Optional<RegionalCalls> regional,
+            Function<Call, Namespace> namespaces,
+            UnknownMembers unknown) {
         this.regional = regional;
+        this.namespaces = namespaces;
+        this.unknown = unknown;
         operations.forEach(operation -> byName.put(operation.name(), operation));
     }
 
     /// Returns only the operations that do not need a cluster.
     public static Operations standalone() {
-        return new Operations(AccountOperations.all(), Optional.empty());
+        return new Operations(
+                AccountOperations.all(),
+                Optional.empty(),
+                _ -> Namespace.SHARED,
+                new UnknownMembers(_ -> {}));
     }
 
     /// Returns all implemented operations.
@@ -83,7 +104,29 @@ public final class Operations {
             TableArn arn,
             Duration timeout,
             InstantSource clock) {
-        Core core = new Core(items, tables, streams, timeout);
+        return of(
+                items,
+                tables,
+                streams,
+                features,
+                arn,
+                timeout,
+                clock,
+                Emulation.NONE,
+                new UnknownMembers(_ -> {}));
+    }
+
+    public static Operations of(
+            DataPlane items,
+            TableAdmin tables,
+            ChangeStreams streams,
+            Features features,
+            TableArn arn,
+            Duration timeout,
+            InstantSource clock,
+            Emulation emulation,
+            UnknownMembers unknown) {
+        Core core = new Core(items, tables, streams, timeout, emulation);
         var replicas =
                 new ReplicaUpdates(core, features.regions(), features.strong(), arn.region());
         List<Operation> all = new ArrayList<>();
@@ -98,6 +141,7 @@ public final class Operations {
         all.addAll(new TagOperations(core, arn).all());
         all.addAll(new PolicyOperations(core, arn).all());
         all.addAll(AutoScalingOperations.all(core, arn));
+        all.addAll(new ApplicationAutoScaling(core, arn).all());
         all.addAll(InsightsOperations.all(core));
         all.addAll(StreamOperations.all(core, arn, clock));
         all.addAll(new BackupOperations(core, features.backups(), arn).all());
@@ -106,11 +150,20 @@ public final class Operations {
         all.addAll(new TransferOperations(core, arn, features.transfers()).all());
         all.addAll(AccountOperations.all());
         return new Operations(
-                all, Optional.of(new RegionalCalls(core, features.regions(), arn.region())));
+                all,
+                Optional.of(new RegionalCalls(core, features.regions(), arn.region())),
+                core::namespace,
+                unknown);
     }
 
     /// Authorizes and executes a request, here or in the region that it is signed for.
     CompletableFuture<byte[]> handle(
+            Operation operation, Structure request, Bytes body, Call call) {
+        unknown.record(operation.name(), request.unknownMembers());
+        return namespaces.apply(call).serve(request, () -> execute(operation, request, body, call));
+    }
+
+    private CompletableFuture<byte[]> execute(
             Operation operation, Structure request, Bytes body, Call call) {
         Optional<byte[]> forwarded =
                 operation.blocks()
@@ -158,7 +211,9 @@ public final class Operations {
         String name = text.substring(text.indexOf('.') + 1);
         return text.startsWith(Operation.DYNAMODB + ".") && NOT_SUPPORTED.contains(name)
                 ? Unsupported.operation(name)
-                : DynamoDbException.of(DynamoDbErrorType.UNKNOWN_OPERATION, "");
+                : DynamoDbException.of(
+                        DynamoDbErrorType.UNKNOWN_OPERATION,
+                        text.isEmpty() ? "" : "Unknown operation: " + ErrorText.value(text));
     }
 
     public Set<String> names() {

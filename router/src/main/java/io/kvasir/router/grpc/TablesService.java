@@ -19,6 +19,7 @@ import io.kvasir.proto.v1.ResourcePolicy;
 import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.UpdateTableRequest;
+import io.kvasir.router.access.ResourcePolicyCheck;
 import io.kvasir.router.access.TableWarnings;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingCore;
@@ -51,7 +52,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                 caller -> {
                     JobTable.requireOther(new TableName(request.getTable()));
                     if (request.getSettings().hasResourcePolicy()) {
-                        validate(request.getSettings().getResourcePolicy());
+                        validate(request.getSettings().getResourcePolicy(), false);
                     }
                     return forward(TablesGrpc.getCreateTableMethod(), request, caller)
                             .thenApply(this::withWarnings);
@@ -65,7 +66,9 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                 observer,
                 caller -> {
                     if (request.getResourcePolicyChange().hasPolicy()) {
-                        validate(request.getResourcePolicyChange().getPolicy());
+                        validate(
+                                request.getResourcePolicyChange().getPolicy(),
+                                request.getResourcePolicyChange().hasStream());
                     }
                     return forward(TablesGrpc.getUpdateTableMethod(), request, caller)
                             .thenApply(this::withWarnings);
@@ -119,8 +122,11 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
     }
 
     /// The control plane stores policies without parsing them.
-    private static void validate(ResourcePolicy policy) {
+    private static void validate(ResourcePolicy policy, boolean isOfStream) {
         var _ = Policy.parseResource(policy.getDocument());
+        if (!isOfStream) {
+            ResourcePolicyCheck.requireTableActions(policy.getDocument());
+        }
     }
 
     private TableResponse withWarnings(TableResponse response) {

@@ -78,6 +78,15 @@ public final class RouterMetrics implements RoutingEvents {
                 .record(nanos, TimeUnit.NANOSECONDS);
     }
 
+    public void unknownMember(String operation) {
+        Counter.builder("kvasir.requests.unknown.members")
+                .description(
+                        "Members of DynamoDB requests that were ignored because they are unknown")
+                .tag("operation", operation)
+                .register(registry)
+                .increment();
+    }
+
     /// Keeps metrics by table for the tables in the map.
     public void followTables(MapCache cache) {
         Predicate<TableName> exists = table -> cache.map().table(table).isPresent();

@@ -68,6 +68,25 @@ class AuthenticatorTest {
     }
 
     @Test
+    void requiresTheServiceOfTheTargetInTheScope() {
+        for (String service : List.of("dynamodb", "application-autoscaling")) {
+            for (String api : List.of("DynamoDB_20120810", "AnyScaleFrontendService")) {
+                HttpRequest request =
+                        signed(
+                                "AKID",
+                                "secret",
+                                "http://localhost:8000/",
+                                Duration.ZERO,
+                                api + ".Any",
+                                service);
+
+                assertThat(VERIFYING.authenticate(request) instanceof Authenticated)
+                        .isEqualTo(service.equals("dynamodb") == api.startsWith("DynamoDB"));
+            }
+        }
+    }
+
+    @Test
     void rejectsWrongSecret() {
         HttpRequest request = signed("AKID", "other", "http://localhost:8000/", Duration.ZERO);
 
@@ -216,11 +235,16 @@ class AuthenticatorTest {
     }
 
     private static HttpRequest signed(String id, String secret, String uri, Duration expires) {
+        return signed(id, secret, uri, expires, "DynamoDB_20120810.DescribeTable", "dynamodb");
+    }
+
+    private static HttpRequest signed(
+            String id, String secret, String uri, Duration expires, String target, String service) {
         SdkHttpRequest unsigned =
                 SdkHttpRequest.builder()
                         .method(SdkHttpMethod.POST)
                         .uri(URI.create(uri))
-                        .putHeader("x-amz-target", "DynamoDB_20120810.DescribeTable")
+                        .putHeader("x-amz-target", target)
                         .putHeader("content-type", "application/x-amz-json-1.0")
                         .build();
         byte[] body = BODY.getBytes(StandardCharsets.UTF_8);
@@ -228,7 +252,7 @@ class AuthenticatorTest {
                 SignRequest.builder(AwsCredentialsIdentity.create(id, secret))
                         .request(unsigned)
                         .payload(ContentStreamProvider.fromByteArray(body))
-                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "dynamodb")
+                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
                         .putProperty(AwsV4HttpSigner.REGION_NAME, "eu-west-1")
                         .putProperty(
                                 HttpSigner.SIGNING_CLOCK, Clock.fixed(SIGNED_AT, ZoneOffset.UTC));

@@ -76,6 +76,14 @@ class AuthorizationTest {
             ListContributorInsights | ListContributorInsights | @T | TableName:'tab'
             DescribeTableReplicaAutoScaling | DescribeTableReplicaAutoScaling | @T | TableName:'tab'
             UpdateTableReplicaAutoScaling | UpdateTableReplicaAutoScaling | @T | TableName:'tab'
+            RegisterScalableTarget | UpdateTableReplicaAutoScaling | @T | ServiceNamespace:'dynamodb',ResourceId:'table/tab',ScalableDimension:'dynamodb:table:ReadCapacityUnits'
+            DeregisterScalableTarget | UpdateTableReplicaAutoScaling | @T | ServiceNamespace:'dynamodb',ResourceId:'table/tab',ScalableDimension:'dynamodb:table:ReadCapacityUnits'
+            PutScalingPolicy | UpdateTableReplicaAutoScaling | @T | PolicyName:'p',ServiceNamespace:'dynamodb',ResourceId:'table/tab',ScalableDimension:'dynamodb:table:ReadCapacityUnits'
+            DeleteScalingPolicy | UpdateTableReplicaAutoScaling | @T | PolicyName:'p',ServiceNamespace:'dynamodb',ResourceId:'table/tab',ScalableDimension:'dynamodb:table:ReadCapacityUnits'
+            DescribeScalableTargets | DescribeTableReplicaAutoScaling | @T | ServiceNamespace:'dynamodb',ResourceIds:['table/tab/index/gsi']
+            DescribeScalableTargets | DescribeTableReplicaAutoScaling | * | ServiceNamespace:'dynamodb'
+            DescribeScalingPolicies | DescribeTableReplicaAutoScaling | @T | ServiceNamespace:'dynamodb',ResourceId:'table/tab',ScalableDimension:'dynamodb:table:ReadCapacityUnits'
+            ListTagsForResource | ListTagsOfResource | * | ResourceARN:'arn:aws:application-autoscaling:us-east-1:123456789012:scalable-target/1'
             DescribeKinesisStreamingDestination | DescribeKinesisStreamingDestination | @T | TableName:'tab'
             UpdateTimeToLive | UpdateTimeToLive | @T | TableName:'tab',TimeToLiveSpecification:{Enabled:true,AttributeName:'t'}
             UpdateContinuousBackups | UpdateContinuousBackups | @T | TableName:'tab',PointInTimeRecoverySpecification:{PointInTimeRecoveryEnabled:false}

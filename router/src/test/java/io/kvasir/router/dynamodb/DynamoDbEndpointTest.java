@@ -264,8 +264,12 @@ class DynamoDbEndpointTest {
 
         assertThat(reply.statusCode()).isEqualTo(400);
         assertThat(reply.body())
-                .isEqualTo("{\"__type\":\"com.amazon.coral.service#UnknownOperationException\"}");
-        assertThat(header(reply, "x-amz-crc32")).isEqualTo("1368724161");
+                .contains(
+                        "com.amazon.coral.service#UnknownOperationException",
+                        "Unknown operation: " + target);
+        CRC32 crc = new CRC32();
+        crc.update(reply.body().getBytes(StandardCharsets.UTF_8));
+        assertThat(header(reply, "x-amz-crc32")).isEqualTo(Long.toString(crc.getValue()));
     }
 
     @ParameterizedTest

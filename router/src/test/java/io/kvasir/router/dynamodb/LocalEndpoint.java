@@ -6,6 +6,7 @@ import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.auth.Authenticator;
+import io.kvasir.router.dynamodb.operation.Emulation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.http.HttpServer;
 import io.kvasir.router.http.NettyHttpServer;
@@ -68,6 +69,17 @@ final class LocalEndpoint implements AutoCloseable {
     }
 
     LocalEndpoint(Function<TableAdmin, Optional<AccessControl>> accessControl) {
+        this(accessControl, Emulation.NONE, new UnknownMembers(_ -> {}));
+    }
+
+    LocalEndpoint(Emulation emulation) {
+        this(_ -> Optional.empty(), emulation, new UnknownMembers(_ -> {}));
+    }
+
+    LocalEndpoint(
+            Function<TableAdmin, Optional<AccessControl>> accessControl,
+            Emulation emulation,
+            UnknownMembers unknown) {
         Optional<AccessControl> access = accessControl.apply(cluster);
         server =
                 NettyHttpServer.start(
@@ -86,7 +98,9 @@ final class LocalEndpoint implements AutoCloseable {
                                         FEATURES,
                                         TableArn.DEFAULT,
                                         Duration.ofSeconds(10),
-                                        () -> Instant.now().plus(later)),
+                                        () -> Instant.now().plus(later),
+                                        emulation,
+                                        unknown),
                                 Authenticator.accepting(Clock.systemUTC()),
                                 access,
                                 TableArn.DEFAULT,
@@ -130,7 +144,9 @@ final class LocalEndpoint implements AutoCloseable {
     }
 
     HttpResponse<String> response(String operation, String body) {
-        return send("DynamoDB_20120810." + operation, body);
+        boolean isScaling = operation.matches(".*(Scalable|ScalingPolic|TagsForResource).*");
+        return send(
+                (isScaling ? "AnyScaleFrontendService." : "DynamoDB_20120810.") + operation, body);
     }
 
     /// Returns the response body of a Streams operation.

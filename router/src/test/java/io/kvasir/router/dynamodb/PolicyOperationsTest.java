@@ -70,6 +70,37 @@ class PolicyOperationsTest {
     }
 
     @Test
+    void staleRevisionIsReportedWithThePresentOne() {
+        String stale = TABLE + ",ExpectedRevisionId:'17'";
+        assertThat(table.asRoot("DeleteResourcePolicy", stale))
+                .contains("id 17, but table tab has no associated policy");
+        String revision =
+                IndexedTable.json(
+                                table.asRoot(
+                                        "PutResourcePolicy", TABLE + ",Policy:" + forAnn("Allow")))
+                        .required("RevisionId")
+                        .asText();
+
+        assertThat(table.asRoot("DeleteResourcePolicy", stale))
+                .contains("has revision id " + revision);
+        assertThat(table.asRoot("PutResourcePolicy", stale + ",Policy:" + forAnn("Deny")))
+                .contains("has revision id " + revision);
+    }
+
+    @Test
+    void onlyAStreamsPolicyMayNameStreamActions() {
+        String policy =
+                ",Policy:"
+                        + table.policy(
+                                "{Effect:'Allow',Principal:'*',Action:['dynamodb:DescribeStream','dynamodb:getrecords'],Resource:'*'}");
+
+        assertThat(table.asRoot("PutResourcePolicy", TABLE + policy))
+                .contains("ValidationException", "DescribeStream", "getrecords");
+        assertThat(table.asRoot("PutResourcePolicy", "ResourceArn:'@S'" + policy))
+                .contains("RevisionId");
+    }
+
+    @Test
     void lockingOneselfOutNeedsConfirmation() {
         table.grant("{Effect:'Allow',Action:'dynamodb:*',Resource:'*'}");
         String request = TABLE + ",Policy:" + forAnn("Deny");

@@ -28,6 +28,8 @@ class ReplicaUpdatesTest {
                     ReplicaUpdates:[{Create:{@R}}],TableClass:'STANDARD' | the only operation
                     ReplicaUpdates:[{Create:{@R,KMSMasterKeyId:'k'}}] | KMSMasterKeyId of a replica
                     ReplicaUpdates:[{Create:{RegionName:'us-east-1'}}] | the local region
+                    ReplicaUpdates:[{Disassociate:{@R}}] | Disassociate of ReplicaUpdates is not
+                    DisassociationProtectionEnabled:true | DisassociationProtectionEnabled is not
                     ReplicaUpdates:[{Update:{@R}}] | no actions specified
                     ReplicaUpdates:[{Delete:{@R}}] | request was not found
                     ReplicaUpdates:[{Create:{@R}}],GlobalTableWitnessUpdates:[{Create:{@R}}] | must be set as STRONG

@@ -72,6 +72,12 @@ class ServiceModelTest {
                     Map.entry(
                             "CreateTable.TableName length",
                             "a new table cannot be named by an ARN"),
+                    Map.entry(
+                            "UpdateTable.DisassociationProtectionEnabled unknown",
+                            "newer than the model"),
+                    Map.entry(
+                            "UpdateTable.ReplicaUpdates.Disassociate unknown",
+                            "newer than the model"),
                     Map.entry("BatchGetItem.RequestItems length", "DynamoDB words it differently"),
                     Map.entry(
                             "BatchGetItem.RequestItems.Keys length",
@@ -124,7 +130,9 @@ class ServiceModelTest {
     }
 
     static Stream<String> implemented() {
-        return OPERATIONS.names().stream().filter(name -> !STREAMS.containsKey(name)).sorted();
+        return OPERATIONS.names().stream()
+                .filter(name -> OPERATIONS.find(name).service().equals(Operation.DYNAMODB))
+                .sorted();
     }
 
     /// Maven Central has no Streams model, so compare with the SDK classes generated from it.
@@ -151,7 +159,7 @@ class ServiceModelTest {
         known.addAll(Operations.NOT_SUPPORTED);
 
         assertThat(all).hasSize(58);
-        assertThat(known).isEqualTo(all);
+        assertThat(known).as("the SDK has newer ones").containsAll(all);
         assertThat(OPERATIONS.names()).doesNotContainAnyElementsOf(Operations.NOT_SUPPORTED);
     }
 

@@ -51,6 +51,11 @@ public final class KvasirContainer extends GenericContainer<KvasirContainer> {
         return withOption("--index-lag", "=" + lag.toMillis() + "ms");
     }
 
+    /// Gives each access key and region its own tables at the DynamoDB endpoint.
+    public KvasirContainer withIsolation() {
+        return withOption("--isolate", "");
+    }
+
     /// Loads the tables of a small generated shop.
     public KvasirContainer withSampleData() {
         return withOption("--sample-data", "");

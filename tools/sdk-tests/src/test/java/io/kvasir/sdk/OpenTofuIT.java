@@ -95,6 +95,22 @@ class OpenTofuIT {
         assertThat(policy(client, changed)).contains("dynamodb:Query");
         assertThat(recovery(client).recoveryPeriodInDays()).isEqualTo(14);
         assertThat(changed.replicas()).isEmpty();
+        var scaling =
+                client.describeTableReplicaAutoScaling(request -> request.tableName("TofuOrders"))
+                        .tableAutoScalingDescription()
+                        .replicas()
+                        .getFirst();
+        assertThat(scaling.replicaProvisionedReadCapacityAutoScalingSettings().maximumUnits())
+                .isEqualTo(100);
+        assertThat(
+                        scaling.globalSecondaryIndexes()
+                                .getFirst()
+                                .provisionedWriteCapacityAutoScalingSettings()
+                                .scalingPolicies()
+                                .getFirst()
+                                .targetTrackingScalingPolicyConfiguration()
+                                .targetValue())
+                .isEqualTo(60);
 
         tofu.destroy();
         assertThatThrownBy(() -> orders(client)).isInstanceOf(ResourceNotFoundException.class);

@@ -30,6 +30,7 @@ public enum DynamoDbErrorType {
     IMPORT_NOT_FOUND(Prefix.DYNAMODB, "ImportNotFoundException", 400),
     GLOBAL_TABLE_NOT_FOUND(Prefix.DYNAMODB, "GlobalTableNotFoundException", 400),
     POLICY_NOT_FOUND(Prefix.DYNAMODB, "PolicyNotFoundException", 400),
+    OBJECT_NOT_FOUND(Prefix.SCALING, "ObjectNotFoundException", 400),
     RESOURCE_IN_USE(Prefix.DYNAMODB, "ResourceInUseException", 400),
     PROVISIONED_THROUGHPUT_EXCEEDED(Prefix.DYNAMODB, "ProvisionedThroughputExceededException", 400),
     THROTTLING(Prefix.SERVICE, "ThrottlingException", 400),
@@ -73,6 +74,7 @@ public enum DynamoDbErrorType {
     private static final class Prefix {
         private static final String SERVICE = "com.amazon.coral.service#";
         private static final String VALIDATE = "com.amazon.coral.validate#";
+        private static final String SCALING = "com.amazonaws.applicationautoscaling#";
         private static final String DYNAMODB = "com.amazonaws.dynamodb.v20120810#";
     }
 }

@@ -97,9 +97,11 @@ public final class RequestReader {
     private Structure structure(Shape.Structure shape) throws IOException {
         Structure structure = new Structure(shape);
         while (parser.nextToken() != JsonToken.END_OBJECT) {
-            @Nullable Member member = shape.member(parser.currentName());
+            String name = parser.currentName();
+            @Nullable Member member = shape.member(name);
             JsonToken token = parser.nextToken();
             if (member == null) {
+                structure.putUnknown(name);
                 parser.skipChildren();
             } else if (token != JsonToken.VALUE_NULL) {
                 structure.put(member.name(), value(member.shape(), true));

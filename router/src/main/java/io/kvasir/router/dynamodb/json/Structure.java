@@ -8,14 +8,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A parsed request structure, whose members have the types that its shape declares. Text is a
 /// `String`, a flag a `Boolean`, an integer a `Long`, a list a `List`, and a map of anything but
 /// attribute values a `SequencedMap`.
 public final class Structure {
+    private static final int UNKNOWN_MEMBERS_MAX = 8;
+
     private final Shape.Structure shape;
     private final Map<String, Object> members = new LinkedHashMap<>();
+    private List<String> unknown = List.of();
     private boolean isDeep;
 
     Structure(Shape.Structure shape) {
@@ -24,6 +29,46 @@ public final class Structure {
 
     void put(String member, Object value) {
         members.put(member, value);
+    }
+
+    void putUnknown(String member) {
+        if (unknown.size() < UNKNOWN_MEMBERS_MAX) {
+            unknown = Stream.concat(unknown.stream(), Stream.of(member)).toList();
+        }
+    }
+
+    /// The first few members that the shape does not declare.
+    public List<String> unknownMembers() {
+        return unknown;
+    }
+
+    /// Replaces strings and map keys at any depth, but not within attribute values.
+    ///
+    /// @param replacement returns the new text, given the name of its member and the old text
+    public void replaceTexts(BinaryOperator<String> replacement) {
+        members.replaceAll((member, value) -> replaced(member, value, replacement));
+    }
+
+    private static Object replaced(
+            String member, Object value, BinaryOperator<String> replacement) {
+        return switch (value) {
+            case String text -> replacement.apply(member, text);
+            case List<?> list ->
+                    list.stream().map(each -> replaced(member, each, replacement)).toList();
+            case Map<?, ?> map -> {
+                Map<String, Object> copy = new LinkedHashMap<>();
+                map.forEach((key, each) ->
+                        copy.put(
+                                replacement.apply(member, (String) key),
+                                replaced(member, each, replacement)));
+                yield copy;
+            }
+            case Structure inner -> {
+                inner.replaceTexts(replacement);
+                yield inner;
+            }
+            default -> value;
+        };
     }
 
     void markDeep() {

@@ -36,13 +36,20 @@ public final class Core {
     private final TableAdmin tables;
     private final ChangeStreams streams;
     private final Duration timeout;
+    private final Emulation emulation;
     private final ExpressionCheck expressions = new ExpressionCheck(new ExpressionCache());
 
-    public Core(DataPlane items, TableAdmin tables, ChangeStreams streams, Duration timeout) {
+    public Core(
+            DataPlane items,
+            TableAdmin tables,
+            ChangeStreams streams,
+            Duration timeout,
+            Emulation emulation) {
         this.items = items;
         this.tables = tables;
         this.streams = streams;
         this.timeout = timeout;
+        this.emulation = emulation;
     }
 
     public DataPlane items() {
@@ -55,6 +62,22 @@ public final class Core {
 
     public ChangeStreams streams() {
         return streams;
+    }
+
+    public Emulation emulation() {
+        return emulation;
+    }
+
+    public Namespace namespace(Call call) {
+        return emulation.isolates()
+                ? Namespace.of(call.principal(), call.region().get())
+                : Namespace.SHARED;
+    }
+
+    /// Returns a page of the tables in the caller's namespace.
+    public TableAdmin.TablePage list(Call call, Optional<TableName> after, int limit) {
+        Namespace namespace = namespace(call);
+        return namespace.own(await(call, by -> tables.list(after.or(namespace::start), limit, by)));
     }
 
     public ExpressionCheck expressions() {
@@ -119,6 +142,18 @@ public final class Core {
                 return cached.get();
             }
             throw tableFailure(call, e, name);
+        }
+    }
+
+    /// Like [#described], but empty if there is no such table.
+    public Optional<Table> find(Call call, TableName name) {
+        try {
+            return Optional.of(described(call, name));
+        } catch (DynamoDbException e) {
+            if (e.error().type() == DynamoDbErrorType.RESOURCE_NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 

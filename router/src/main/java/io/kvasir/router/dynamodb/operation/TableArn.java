@@ -11,12 +11,6 @@ public record TableArn(String region, String account) {
     /// The default, with the example account of AWS's documentation.
     public static final TableArn DEFAULT = new TableArn("us-east-1", "123456789012");
 
-    /// Returns the ARN of the AWS-managed key, which DynamoDB uses for tables without a customer
-    /// key.
-    public String managedKey() {
-        return "arn:aws:kms:" + region + ":" + account + ":alias/aws/dynamodb";
-    }
-
     public String of(String table) {
         return "arn:aws:dynamodb:" + region + ":" + account + ":table/" + table;
     }

@@ -19,6 +19,7 @@ import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Namespace;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.table.TableDescription;
@@ -99,6 +100,7 @@ public final class BackupOperations {
 
     private byte[] list(Structure request, Call call) {
         ListBackupsRequest filter = filter(request);
+        Namespace namespace = calls.core().namespace(call);
         boolean mayMatch =
                 calls.backups().isPresent()
                         && List.of("USER", "ALL").contains(request.text("BackupType", "USER"));
@@ -109,7 +111,8 @@ public final class BackupOperations {
         return JsonReply.object(reply -> {
             reply.startList("BackupSummaries");
             for (Backup backup : page.getBackupsList()) {
-                if (backup.getState() != Backup.State.FAILED) {
+                if (backup.getState() != Backup.State.FAILED
+                        && namespace.contains(backup.getTable().getName())) {
                     reply.startObject();
                     table(reply, backup);
                     details(reply, backup);
@@ -122,7 +125,9 @@ public final class BackupOperations {
                 reply.text(
                         "LastEvaluatedBackupArn",
                         arn.ofBackup(
-                                last.hasTable() ? last.getTable().getName() : "unknown",
+                                last.hasTable() && namespace.contains(last.getTable().getName())
+                                        ? last.getTable().getName()
+                                        : "unknown",
                                 page.getLastEvaluatedId()));
             }
         });

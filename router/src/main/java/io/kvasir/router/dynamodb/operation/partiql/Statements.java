@@ -60,7 +60,7 @@ final class Statements {
 
     /// The table that the statement names.
     static Table table(Core core, Call call, Statement statement) {
-        TableName name = name(statement.table());
+        TableName name = name(core.namespace(call).stored(statement.table()));
         try {
             return call.guard().authorize(statement, name, () -> core.serving(call, name));
         } catch (RequestFailedException e) {

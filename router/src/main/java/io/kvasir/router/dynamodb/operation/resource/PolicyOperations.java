@@ -12,6 +12,7 @@ import io.kvasir.model.table.TableChange;
 import io.kvasir.proto.Errors;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
+import io.kvasir.router.access.ResourcePolicyCheck;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
@@ -19,6 +20,7 @@ import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Emulation;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -61,13 +63,21 @@ public record PolicyOperations(Core core, TableArn here) {
     }
 
     /// @throws DynamoDbException ValidationException if the document is invalid or unsupported
-    public static ResourcePolicy newRevision(String document) {
+    public static ResourcePolicy newRevision(
+            String document, boolean isOfStream, Emulation emulation) {
         try {
             ResourcePolicy policy =
                     new ResourcePolicy(
                             document,
                             Long.toString(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE)));
-            var _ = Policy.parseResource(document);
+            var _ =
+                    Policy.parseResource(
+                            emulation.isLenient()
+                                    ? ResourcePolicyCheck.withoutConditions(document)
+                                    : document);
+            if (!isOfStream) {
+                ResourcePolicyCheck.requireTableActions(document);
+            }
             return policy;
         } catch (InvalidArgumentException e) {
             throw DynamoDbException.validation(String.valueOf(e.getMessage()));
@@ -76,7 +86,11 @@ public record PolicyOperations(Core core, TableArn here) {
 
     private byte[] put(Structure request, Call call) {
         String arn = ResourceArn.requireArn(request, call.operation(), here);
-        ResourcePolicy policy = newRevision(request.text("Policy", ""));
+        ResourcePolicy policy =
+                newRevision(
+                        request.text("Policy", ""),
+                        ResourceArn.streamLabel(arn).isPresent(),
+                        core.emulation());
         return revision(policy(arn, change(request, call, table(arn, call), Optional.of(policy))));
     }
 
@@ -117,16 +131,39 @@ public record PolicyOperations(Core core, TableArn here) {
                         core.tables()
                                 .update(table.name(), change, by)
                                 .exceptionally(thrown -> {
-                                    throw failure(thrown, arn);
+                                    throw failure(thrown, arn, expected, table);
                                 }));
     }
 
     /// DynamoDB reports an unexpected revision as a missing policy.
-    private static RuntimeException failure(Throwable thrown, String arn) {
+    private static RuntimeException failure(
+            Throwable thrown, String arn, Optional<String> expected, Table table) {
         RequestFailure failure = Errors.of(Errors.cause(thrown));
-        return failure.code() == ErrorCode.PRECONDITION_FAILED
-                ? notFound(arn)
-                : failure.toException();
+        if (failure.code() != ErrorCode.PRECONDITION_FAILED || expected.isEmpty()) {
+            return failure.toException();
+        }
+        Optional<String> present = policy(arn, table).map(ResourcePolicy::revision);
+        String target =
+                (ResourceArn.streamLabel(arn).isPresent() ? "stream of table " : "table ")
+                        + table.name();
+        String found;
+        if (present.orElse("NO_POLICY").equals(expected.get())) {
+            found = "the policy of " + target + " was changed concurrently";
+        } else if (present.isPresent()) {
+            found =
+                    "the policy associated to target "
+                            + target
+                            + " has revision id "
+                            + present.get();
+        } else {
+            found = target + " has no associated policy";
+        }
+        return notFound(
+                "Requested update for policy with revision id "
+                        + expected.get()
+                        + ", but "
+                        + found
+                        + ".");
     }
 
     private static Optional<ResourcePolicy> policy(String arn, Table table) {
@@ -143,9 +180,9 @@ public record PolicyOperations(Core core, TableArn here) {
         });
     }
 
-    private static DynamoDbException notFound(String arn) {
+    private static DynamoDbException notFound(String detail) {
         return DynamoDbException.of(
                 DynamoDbErrorType.POLICY_NOT_FOUND,
-                "Resource-based policy not found for the provided ResourceArn: " + arn);
+                "Resource-based policy not found for the provided ResourceArn: " + detail);
     }
 }

@@ -67,7 +67,7 @@ public final class ResourceArn {
         return streamLabel(arn).map(table::stream).orElse(table);
     }
 
-    private static Optional<String> streamLabel(String arn) {
+    static Optional<String> streamLabel(String arn) {
         var parts = TABLE.matcher(arn);
         return parts.matches() ? Optional.ofNullable(parts.group(2)) : Optional.empty();
     }

@@ -12,6 +12,7 @@ import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.CustomerKey;
 import io.kvasir.router.dynamodb.operation.Forwarding;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
@@ -111,6 +112,9 @@ public record TagOperations(Core core, TableArn here) {
         return JsonReply.object(reply -> {
             reply.startList("Tags");
             for (var tag : tags.sequencedEntrySet()) {
+                if (tag.getKey().equals(CustomerKey.TAG)) {
+                    continue;
+                }
                 reply.startObject();
                 reply.text("Key", tag.getKey());
                 reply.text("Value", tag.getValue());

@@ -4,7 +4,6 @@ import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.access.Resource;
-import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
@@ -51,7 +50,7 @@ record ListStreamsHandler(Core core, TableArn arns) implements Operation.Handler
         }
         List<NamedStream> found = new ArrayList<>();
         if (wanted.isPresent() || startTable.isPresent()) {
-            described(call, wanted.or(() -> startTable).orElseThrow())
+            core.find(call, wanted.or(() -> startTable).orElseThrow())
                     .ifPresent(table -> found.addAll(olderThan(streams(table), after)));
         }
         if (wanted.isEmpty()) {
@@ -80,29 +79,17 @@ record ListStreamsHandler(Core core, TableArn arns) implements Operation.Handler
             Call call, Optional<TableName> start, int limit, List<NamedStream> found) {
         Optional<TableName> after = start;
         while (found.size() < limit) {
-            Optional<TableName> from = after;
-            TablePage names = core.await(call, by -> core.tables().list(from, TABLES_MAX, by));
+            TablePage names = core.list(call, after, TABLES_MAX);
             for (TableName name : names.tables()) {
                 core.tables()
                         .cached(name)
-                        .or(() -> described(call, name))
+                        .or(() -> core.find(call, name))
                         .ifPresent(table -> found.addAll(streams(table)));
             }
             after = names.lastEvaluatedTable();
             if (after.isEmpty()) {
                 return;
             }
-        }
-    }
-
-    private Optional<Table> described(Call call, TableName name) {
-        try {
-            return Optional.of(core.described(call, name));
-        } catch (DynamoDbException e) {
-            if (e.error().type() == DynamoDbErrorType.RESOURCE_NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
         }
     }
 

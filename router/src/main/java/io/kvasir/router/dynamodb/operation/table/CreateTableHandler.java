@@ -27,6 +27,7 @@ import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
+import io.kvasir.router.dynamodb.operation.Emulation;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.Unsupported;
@@ -92,7 +93,7 @@ public record CreateTableHandler(Core core, TableArn arn, InstantSource clock)
         requireSupported(request);
         Optional<StreamSettings> stream = StreamSpecifications.ofNew(request);
         TableName name = new TableName(request.text("TableName", ""));
-        TableSettings settings = settings(request);
+        TableSettings settings = settings(request, core.emulation());
         Table made =
                 core.awaitTable(
                         call,
@@ -122,22 +123,25 @@ public record CreateTableHandler(Core core, TableArn arn, InstantSource clock)
                 .setTable(request.text("TableName", ""))
                 .setKeySchema(ClusterCodec.toWire(schema))
                 .addAllIndexes(indexes.stream().map(IndexCodec::toWire).toList())
-                .setSettings(TableSettingsCodec.toWire(settings(request)))
+                .setSettings(TableSettingsCodec.toWire(settings(request, Emulation.NONE)))
                 .build();
     }
 
-    private static TableSettings settings(Structure request) {
+    private static TableSettings settings(Structure request, Emulation emulation) {
+        Unsupported.checkEncryption(request, emulation);
         try {
             Capacity capacity = Throughputs.capacity(request);
             return TableSettingMember.readAll(request)
+                    .putTags(TagOperations.tags(request))
                     .build()
                     .appliedTo(TableSettings.DEFAULT)
                     .withCapacity(capacity)
                     .withResourcePolicy(
                             Optional.ofNullable(request.text("ResourcePolicy"))
-                                    .map(PolicyOperations::newRevision))
-                    .withThroughput(WarmThroughputs.ofNew(request, capacity))
-                    .withTags(TagOperations.tags(request));
+                                    .map(document ->
+                                            PolicyOperations.newRevision(
+                                                    document, false, emulation)))
+                    .withThroughput(WarmThroughputs.ofNew(request, capacity));
         } catch (InvalidArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()));
         }
@@ -182,7 +186,6 @@ public record CreateTableHandler(Core core, TableArn arn, InstantSource clock)
                 throw invalid(parameter + " is not yet supported");
             }
         }
-        Unsupported.checkEncryption(request);
     }
 
     private static DynamoDbException invalid(String message) {

@@ -32,8 +32,10 @@ public final class ReplicaUpdates {
     private static final String REPLICAS = "ReplicaUpdates";
     private static final String WITNESSES = "GlobalTableWitnessUpdates";
     private static final String CONSISTENCY = "MultiRegionConsistency";
+    private static final String PROTECTION = "DisassociationProtectionEnabled";
     private static final String REGION = "RegionName";
-    private static final List<String> MEMBERS = List.of(REPLICAS, WITNESSES, CONSISTENCY);
+    private static final List<String> MEMBERS =
+            List.of(REPLICAS, WITNESSES, CONSISTENCY, PROTECTION);
 
     private final Core core;
     private final MultiRegion regions;
@@ -53,14 +55,18 @@ public final class ReplicaUpdates {
                 structure("ReplicationGroupUpdate")
                         .with("Create", withOverrides(action("CreateReplication")))
                         .with("Update", withOverrides(action("UpdateReplication")))
-                        .with("Delete", action("DeleteReplication"));
+                        .with("Delete", action("DeleteReplication"))
+                        .with(
+                                "Disassociate",
+                                structure("DisassociateReplicationGroupMemberAction"));
         Shape witness =
                 structure("GlobalTableWitnessGroupUpdate")
                         .with("Create", action("CreateGlobalTableWitness"))
                         .with("Delete", action("DeleteGlobalTableWitness"));
         return input.with(REPLICAS, listOf(replica, 1, -1))
                 .with(CONSISTENCY, oneOf("EVENTUAL", "STRONG"))
-                .with(WITNESSES, listOf(witness, 1, 1));
+                .with(WITNESSES, listOf(witness, 1, 1))
+                .with(PROTECTION, Shape.flag());
     }
 
     private static Shape.Structure action(String name) {
@@ -95,6 +101,12 @@ public final class ReplicaUpdates {
 
     /// Applies a request for which [#isAnyIn] holds.
     Table apply(Structure request, Call call) {
+        if (request.has(PROTECTION)) {
+            throw invalid(PROTECTION + " is not yet supported");
+        }
+        if (request.structures(REPLICAS).stream().anyMatch(update -> update.has("Disassociate"))) {
+            throw invalid("Disassociate of ReplicaUpdates is not yet supported");
+        }
         if (request.names().stream()
                 .anyMatch(name ->
                         !MEMBERS.contains(name)

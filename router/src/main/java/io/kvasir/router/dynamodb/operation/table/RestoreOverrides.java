@@ -13,6 +13,7 @@ import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.v1.RestoreTableRequest;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.Emulation;
 import io.kvasir.router.dynamodb.operation.Unsupported;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -42,7 +43,7 @@ public final class RestoreOverrides {
         if (!overrides.structures("VectorIndex").isEmpty()) {
             throw invalid("VectorIndexOverride is not yet supported");
         }
-        Unsupported.checkEncryption(overrides);
+        Unsupported.checkEncryption(overrides, Emulation.NONE);
         RestoreTableRequest.Builder restore = RestoreTableRequest.newBuilder();
         Optional.ofNullable(overrides.structure("SSESpecification"))
                 .ifPresent(sse -> restore.setServerSideEncryption(sse.flag("Enabled")));

@@ -67,7 +67,7 @@ public record TableOperations(
                 Optional.ofNullable(request.text("ExclusiveStartTableName")).map(TableName::new);
         @Nullable Long limit = request.whole("Limit");
         int tables = limit == null ? TABLES_MAX : limit.intValue();
-        TablePage page = core.await(call, by -> core.tables().list(after, tables, by));
+        TablePage page = core.list(call, after, tables);
         return JsonReply.object(reply -> {
             reply.startList("TableNames");
             for (TableName name : page.tables()) {

@@ -5,6 +5,7 @@ import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableClass;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.CustomerKey;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -39,10 +40,12 @@ record TableSettingMember(String name, Shape shape, Reader reader, Writer writer
                     new TableSettingMember(
                             "SSESpecification",
                             Shapes.SSE_SPECIFICATION,
-                            (request, name, change) ->
-                                    change.serverSideEncryption(
-                                            Objects.requireNonNull(request.structure(name))
-                                                    .flag("Enabled")),
+                            (request, name, change) -> {
+                                change.serverSideEncryption(
+                                        Objects.requireNonNull(request.structure(name))
+                                                .flag("Enabled"));
+                                CustomerKey.store(request, change);
+                            },
                             TableSettingMember::writeEncryption),
                     new TableSettingMember(
                             "TableClass",
@@ -86,7 +89,7 @@ record TableSettingMember(String name, Shape shape, Reader reader, Writer writer
             reply.startObject("SSEDescription");
             reply.text("Status", "ENABLED");
             reply.text("SSEType", "KMS");
-            reply.text("KMSMasterKeyArn", arn.managedKey());
+            reply.text("KMSMasterKeyArn", CustomerKey.arn(table, arn));
             reply.endObject();
         }
     }

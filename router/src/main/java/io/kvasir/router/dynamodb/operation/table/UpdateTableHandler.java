@@ -102,6 +102,7 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
 
     private Table changeSettings(Structure request, Call call) {
         requireSupported(request);
+        Unsupported.checkEncryption(request, core.emulation());
         KeySchemaCheck.checkDefinedOnce(
                 KeySchemaCheck.names(request.structures("AttributeDefinitions")));
         Optional<StreamChange> stream = StreamSpecifications.ofUpdate(request);
@@ -167,7 +168,6 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
                             + " required");
         }
         IndexUpdates.check(request);
-        Unsupported.checkEncryption(request);
     }
 
     private static void checkThroughput(Structure request) {

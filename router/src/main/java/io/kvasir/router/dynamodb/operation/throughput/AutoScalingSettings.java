@@ -18,7 +18,7 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /// A parser for `AutoScalingSettingsUpdate` and a writer for `AutoScalingSettingsDescription`.
-final class AutoScalingSettings {
+public final class AutoScalingSettings {
     private static final String TRACKING = "TargetTrackingScalingPolicyConfiguration";
     private static final List<String> BOUNDS =
             List.of("MaximumUnits", "ScalingPolicyUpdate", "MinimumUnits");
@@ -61,14 +61,24 @@ final class AutoScalingSettings {
             return AutoScaling.DISABLED;
         }
         Structure policy = Objects.requireNonNull(update.structure("ScalingPolicyUpdate"));
-        Structure tracking = Objects.requireNonNull(policy.structure(TRACKING));
-        return new AutoScaling(
+        return tracking(
+                Objects.requireNonNull(policy.structure(TRACKING)),
                 Objects.requireNonNull(update.whole("MinimumUnits")),
                 Objects.requireNonNull(update.whole("MaximumUnits")),
+                policy.text("PolicyName", ""),
+                update.text("AutoScalingRoleArn", ""));
+    }
+
+    /// Parses a target tracking configuration, which Application Auto Scaling has too.
+    public static AutoScaling tracking(
+            Structure tracking, long unitsMin, long unitsMax, String name, String roleArn) {
+        return new AutoScaling(
+                unitsMin,
+                unitsMax,
                 Objects.requireNonNull(tracking.fraction("TargetValue")),
                 new AutoScaling.Policy(
-                        policy.text("PolicyName", ""),
-                        update.text("AutoScalingRoleArn", ""),
+                        name,
+                        roleArn,
                         tracking.flag("DisableScaleIn"),
                         seconds(tracking, "ScaleInCooldown"),
                         seconds(tracking, "ScaleOutCooldown")));
@@ -105,6 +115,14 @@ final class AutoScalingSettings {
             reply.text("PolicyName", policy.name());
         }
         reply.startObject(TRACKING);
+        writeTracking(reply, scaling);
+        reply.endObject();
+        reply.endObject();
+    }
+
+    /// Writes the members of a target tracking configuration.
+    public static void writeTracking(JsonReply reply, AutoScaling scaling) throws IOException {
+        AutoScaling.Policy policy = scaling.policy();
         reply.flag("DisableScaleIn", policy.disableScaleIn());
         if (policy.scaleInCooldownSeconds().isPresent()) {
             reply.whole("ScaleInCooldown", policy.scaleInCooldownSeconds().getAsInt());
@@ -113,7 +131,5 @@ final class AutoScalingSettings {
             reply.whole("ScaleOutCooldown", policy.scaleOutCooldownSeconds().getAsInt());
         }
         reply.fraction("TargetValue", scaling.targetPercent());
-        reply.endObject();
-        reply.endObject();
     }
 }

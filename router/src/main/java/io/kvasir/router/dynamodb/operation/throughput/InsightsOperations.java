@@ -192,12 +192,9 @@ public final class InsightsOperations {
         if (request.has("TableName")) {
             tables.add(core.described(call, Core.name(request.text("TableName", ""))));
         } else {
-            TableAdmin.TablePage page =
-                    core.await(
-                            call,
-                            by -> core.tables().list(after.map(Position::table), PAGE_MAX, by));
-            after.flatMap(position -> find(call, position.table())).ifPresent(tables::add);
-            page.tables().forEach(name -> find(call, name).ifPresent(tables::add));
+            TableAdmin.TablePage page = core.list(call, after.map(Position::table), PAGE_MAX);
+            after.flatMap(position -> core.find(call, position.table())).ifPresent(tables::add);
+            page.tables().forEach(name -> core.find(call, name).ifPresent(tables::add));
             next = page.lastEvaluatedTable().map(last -> new Position(last, AFTER_INDEXES));
         }
         List<Entry> entries =
@@ -212,18 +209,6 @@ public final class InsightsOperations {
         Entry last = entries.get(limit - 1);
         return page(
                 entries.subList(0, limit), Optional.of(new Position(last.table(), last.index())));
-    }
-
-    /// Returns empty if the table was deleted after it was listed.
-    private Optional<Table> find(Call call, TableName name) {
-        try {
-            return Optional.of(core.described(call, name));
-        } catch (DynamoDbException e) {
-            if (e.error().type() == DynamoDbErrorType.RESOURCE_NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 
     private static byte[] page(List<Entry> entries, Optional<Position> next) {

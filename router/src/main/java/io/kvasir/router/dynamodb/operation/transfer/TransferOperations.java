@@ -21,6 +21,7 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
@@ -124,16 +125,34 @@ public final class TransferOperations {
                         AccessRule.on(request -> child("import", request.text("ImportArn", ""))),
                         imports,
                         (request, _) -> describe(imports, request)),
-                operation(
+                Operation.blocking(
                         TransferShapes.LIST_EXPORTS,
                         listing,
-                        exports,
-                        (request, _) -> list(exports, request, "MaxResults", "ExportSummaries")),
-                operation(
+                        (request, call) ->
+                                run(
+                                        exports,
+                                        call,
+                                        _ ->
+                                                list(
+                                                        exports,
+                                                        request,
+                                                        call,
+                                                        "MaxResults",
+                                                        "ExportSummaries"))),
+                Operation.blocking(
                         TransferShapes.LIST_IMPORTS,
                         listing,
-                        imports,
-                        (request, _) -> list(imports, request, "PageSize", "ImportSummaryList")));
+                        (request, call) ->
+                                run(
+                                        imports,
+                                        call,
+                                        _ ->
+                                                list(
+                                                        imports,
+                                                        request,
+                                                        call,
+                                                        "PageSize",
+                                                        "ImportSummaryList"))));
     }
 
     private Operation operation(
@@ -142,21 +161,20 @@ public final class TransferOperations {
             Kind kind,
             BiFunction<Structure, Caller, ObjectNode> handler) {
         return Operation.blocking(
-                input,
-                rule,
-                (request, call) ->
-                        core.await(
-                                call,
-                                by -> {
-                                    try {
-                                        return CompletableFuture.completedFuture(
-                                                handler.apply(request, by)
-                                                        .toString()
-                                                        .getBytes(UTF_8));
-                                    } catch (RequestFailedException | InvalidArgumentException e) {
-                                        throw error(kind, Errors.of(e));
-                                    }
-                                }));
+                input, rule, (request, call) -> run(kind, call, by -> handler.apply(request, by)));
+    }
+
+    private byte[] run(Kind kind, Call call, Function<Caller, ObjectNode> handler) {
+        return core.await(
+                call,
+                by -> {
+                    try {
+                        return CompletableFuture.completedFuture(
+                                handler.apply(by).toString().getBytes(UTF_8));
+                    } catch (RequestFailedException | InvalidArgumentException e) {
+                        throw error(kind, Errors.of(e));
+                    }
+                });
     }
 
     private static void authorizeExport(Structure request, RequestGuard guard) {
@@ -269,8 +287,8 @@ public final class TransferOperations {
                         DynamoDbException.of(kind.notFound, kind.name + " not found: " + wanted));
     }
 
-    private static ObjectNode list(
-            Kind kind, Structure request, String limitMember, String listMember) {
+    private ObjectNode list(
+            Kind kind, Structure request, Call call, String limitMember, String listMember) {
         String table =
                 request.has("TableArn") ? ":table/" + Core.name(request.text("TableArn", "")) : "";
         long limit =
@@ -285,7 +303,8 @@ public final class TransferOperations {
             String id = TransferRecords.publicId(job);
             ObjectNode description = kind.description.apply(job);
             if (id.compareTo(token.group(1) + "-" + token.group(2)) <= 0
-                    && description.path("TableArn").asText().endsWith(table)) {
+                    && description.path("TableArn").asText().endsWith(table)
+                    && core.namespace(call).contains(description.path("TableArn").asText())) {
                 if (summaries.size() == limit) {
                     return reply.put("NextToken", id.replace("-", "") + TOKEN_PADDING);
                 }

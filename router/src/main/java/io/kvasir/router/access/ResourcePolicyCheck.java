@@ -1,0 +1,52 @@
+package io.kvasir.router.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvasir.access.syntax.StrictJson;
+import io.kvasir.model.error.InvalidArgumentException;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// The validation of a new resource policy beyond its grammar. Stored policies are exempt.
+public final class ResourcePolicyCheck {
+    private static final Pattern STREAM_ACTION =
+            Pattern.compile(
+                    "(?i)dynamodb:(DescribeStream|GetRecords|GetShardIterator|ListStreams)");
+
+    private ResourcePolicyCheck() {}
+
+    /// Rejects stream actions, as DynamoDB does: a table's policy does not govern its streams.
+    ///
+    /// @throws InvalidArgumentException if the policy names one
+    public static void requireTableActions(String document) {
+        List<String> invalid =
+                statements(StrictJson.parse(document)).stream()
+                        .filter(statement -> statement.has("Action"))
+                        .flatMap(statement ->
+                                StrictJson.texts(statement.path("Action"), "Action").stream())
+                        .filter(STREAM_ACTION.asMatchPredicate())
+                        .map(action -> '"' + action + '"')
+                        .distinct()
+                        .toList();
+        if (!invalid.isEmpty()) {
+            throw new InvalidArgumentException(
+                    "Invalid policy document: The following action names are invalid: "
+                            + String.join(", ", invalid));
+        }
+    }
+
+    /// Returns the document without its conditions, for an endpoint that evaluates none.
+    public static String withoutConditions(String document) {
+        JsonNode policy = StrictJson.parse(document);
+        for (JsonNode statement : statements(policy)) {
+            if (statement instanceof ObjectNode members && members.path("Condition").isObject()) {
+                members.remove("Condition");
+            }
+        }
+        return policy.toString();
+    }
+
+    private static List<JsonNode> statements(JsonNode policy) {
+        return StrictJson.oneOrMore(policy.path("Statement"), "Statement");
+    }
+}

@@ -1,0 +1,10 @@
+package io.kvasir.router.dynamodb.operation;
+
+/// The options that make the endpoint a local emulator for tests.
+///
+/// @param isolates whether each access key and region has its own tables
+/// @param isLenient whether to store what only AWS can enforce: customer-managed keys, and any
+///   conditions in resource policies
+public record Emulation(boolean isolates, boolean isLenient) {
+    public static final Emulation NONE = new Emulation(false, false);
+}
