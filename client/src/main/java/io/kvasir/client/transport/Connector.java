@@ -105,11 +105,12 @@ public final class Connector implements AutoCloseable {
                 .build();
     }
 
-    /// Returns a channel builder with gRPC's default limits.
+    /// Returns a channel builder with gRPC's default limits. Its transport is `grpc-netty` or
+    /// `grpc-netty-shaded`, whichever is on the class path.
     public ManagedChannelBuilder<?> builder(String endpoint) {
-        // Either of grpc-netty and grpc-netty-shaded, whichever is on the class path.
         ManagedChannelBuilder<?> builder =
-                Grpc.newChannelBuilder("dns:///" + endpoint, channelCredentials).directExecutor();
+                Grpc.newChannelBuilder("dns:///" + endpoint, channelCredentials) // By SPI.
+                        .directExecutor();
         if (user.isPresent()) {
             Metadata headers = new Metadata();
             headers.put(AUTHORIZATION, user.get().authorization());
