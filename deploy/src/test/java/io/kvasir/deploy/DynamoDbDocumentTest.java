@@ -15,6 +15,7 @@ import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
 import io.kvasir.streams.ChangeStreams;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// Tests that docs/DYNAMODB.md lists every DynamoDB operation and parameter.
@@ -86,6 +89,34 @@ class DynamoDbDocumentTest {
                     .containsExactlyInAnyOrderElementsOf(
                             operation.input().members().stream().map(Shape.Member::name).toList());
         });
+    }
+
+    /// A member whose name occurs only where shapes declare it is parsed and then dropped, unless a
+    /// general rule reads or rejects it.
+    @Test
+    void everyMemberThatNoHandlerNamesIsDocumented() {
+        Path endpoint = Repository.ROOT.resolve("router/src/main/java/io/kvasir/router/dynamodb");
+        String source =
+                Repository.files(".java").stream()
+                        .filter(file -> file.startsWith(endpoint))
+                        .map(Repository::text)
+                        .collect(Collectors.joining());
+        Pattern declaration = Pattern.compile("\\.(?:with|require)\\(\\s*\"(\\w+)\",");
+        String handlers =
+                declaration
+                        .matcher(source)
+                        .replaceAll("")
+                        .replaceAll("(?<![.\\w])structure\\(\\s*\"\\w+\"", "");
+
+        List<String> unnamed =
+                declaration
+                        .matcher(source)
+                        .results()
+                        .map(match -> match.group(1))
+                        .filter(member -> !handlers.contains('"' + member + '"'))
+                        .toList();
+
+        assertThat(unnamed).isNotEmpty().allMatch(DOCUMENT.spans()::contains, "is documented");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.kvasir.router.dynamodb.shape.Shape;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,8 +23,12 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
 /// A comparison of the request shapes with the AWS SDK, which is newer than the published service
 /// model. The parser skips a member that no shape declares, so a request would silently lose it.
-/// `DynamoDbDocumentTest` requires each declared parameter to be documented.
+/// `DynamoDbDocumentTest` requires each declared member to be used or documented.
 class SdkRequestsTest {
+    /// The structures that may be declared without members, because they are rejected whole.
+    private static final Set<String> REJECTED =
+            Set.of("DisassociateReplicationGroupMemberAction", "VectorIndex", "VectorIndexUpdate");
+
     private static final MemoryCluster CLUSTER = new MemoryCluster();
     private static final Operations OPERATIONS =
             Operations.of(
@@ -86,7 +91,6 @@ class SdkRequestsTest {
                 });
     }
 
-    /// A structure that is declared without members belongs to a parameter that is rejected whole.
     private static Stream<String> undeclared(Shape shape, SdkField<?> field, String at) {
         return switch (shape) {
             case Shape.Elements list ->
@@ -94,7 +98,8 @@ class SdkRequestsTest {
                             list.element(), field.getTrait(ListTrait.class).memberFieldInfo(), at);
             case Shape.Entries map ->
                     undeclared(map.value(), field.getTrait(MapTrait.class).valueFieldInfo(), at);
-            case Shape.Structure inner when !inner.members().isEmpty() ->
+            case Shape.Structure inner
+                    when !inner.members().isEmpty() || !REJECTED.contains(inner.name()) ->
                     undeclared(inner, field.constructor().get(), at);
             default -> Stream.empty();
         };
