@@ -109,8 +109,7 @@ public final class Connector implements AutoCloseable {
     /// `grpc-netty-shaded`, whichever is on the class path.
     public ManagedChannelBuilder<?> builder(String endpoint) {
         ManagedChannelBuilder<?> builder =
-                Grpc.newChannelBuilder("dns:///" + endpoint, channelCredentials) // By SPI.
-                        .directExecutor();
+                Grpc.newChannelBuilder("dns:///" + endpoint, channelCredentials).directExecutor();
         if (user.isPresent()) {
             Metadata headers = new Metadata();
             headers.put(AUTHORIZATION, user.get().authorization());

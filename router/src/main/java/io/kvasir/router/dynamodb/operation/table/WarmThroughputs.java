@@ -82,7 +82,6 @@ final class WarmThroughputs {
     }
 
     static void write(JsonReply reply, WarmThroughput warm, String status) throws IOException {
-
         reply.startObject(MEMBER);
         reply.whole("ReadUnitsPerSecond", warm.readUnits());
         reply.whole("WriteUnitsPerSecond", warm.writeUnits());
