@@ -57,7 +57,7 @@ public final class DevCommand implements Callable<Integer> {
     private static final int REPLICAS_MAX = 3;
     private static final String HOST = "127.0.0.1";
 
-    /// Bind addresses that are reachable at `127.0.0.1` but not at `::1`.
+    /// Bind addresses that are reachable at `127.0.0.1`, but perhaps not at `::1`.
     private static final Set<String> IPV4_LOOPBACK = Set.of(HOST, "0.0.0.0");
 
     private static final int PORT_MAX = 65_535;
@@ -231,10 +231,11 @@ public final class DevCommand implements Callable<Integer> {
             }
         }
         if (IPV4_LOOPBACK.contains(host)) {
+            // A socket on 0.0.0.0 is usually dual-stack, so the port on ::1 is the cluster's own.
             running.push(
                     Ipv6Loopback.open(
                             List.of(ports.grpc(), ports.http(), ports.dynamoDb(), console),
-                            screen.err()::println));
+                            host.equals(HOST) ? screen.err()::println : _ -> {}));
         }
         return new Ports(ports.grpc(), ports.http(), ports.dynamoDb(), console);
     }
