@@ -118,11 +118,13 @@ class DevCommandIT {
                  "SSESpecification": {"Enabled": true, "KMSMasterKeyId": "alias/shop"}}
                 """;
         try (KvasirProcess cluster = dev("--ephemeral", "--isolate")) {
+            String router = endpoint(cluster);
             URI uri =
                     URI.create(
                             cluster.awaitLine("DynamoDB").replaceFirst(".*(http://\\S+).*", "$1"));
             // The health check of the Compose file in docs/TESTING.md.
-            KvasirProcess.ok("table", "list", endpoint(cluster));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> KvasirProcess.ok("cluster", "health", router));
             for (String key : List.of("one", "two")) {
                 assertThat(call(uri, key, "ListBackups", "{}")).doesNotContain("Orders");
                 assertThat(call(uri, key, "CreateTable", create))
