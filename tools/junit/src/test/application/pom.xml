@@ -14,6 +14,8 @@
 
   <properties>
     <java.version>25</java.version>
+    <!-- The JVM ends before the optimizing compiler would pay off. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
   </properties>
 
   <dependencies>
