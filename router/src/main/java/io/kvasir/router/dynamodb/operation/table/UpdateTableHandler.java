@@ -102,6 +102,7 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
 
     private Table changeSettings(Structure request, Call call) {
         requireSupported(request);
+        Unsupported.checkEncryption(request, core.emulation());
         KeySchemaCheck.checkDefinedOnce(
                 KeySchemaCheck.names(request.structures("AttributeDefinitions")));
         Optional<StreamChange> stream = StreamSpecifications.ofUpdate(request);
@@ -125,7 +126,8 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
         }
         TableChange.Builder builder = TableSettingMember.readAll(request);
         capacity.ifPresent(builder::capacity);
-        WarmThroughputs.ofUpdated(request, table.settings().throughput(), present)
+        WarmThroughputs.ofUpdated(
+                        request, table.history().warm(table.settings().throughput(), present))
                 .ifPresent(builder::throughput);
         updates.throughputChanges().forEach(builder::throughput);
         TableChange settings = builder.build().with(indexes);
@@ -166,7 +168,6 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
                             + " required");
         }
         IndexUpdates.check(request);
-        Unsupported.checkEncryption(request);
     }
 
     private static void checkThroughput(Structure request) {
