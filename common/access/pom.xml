@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kvasir-access</artifactId>
-  <description>Access control: IAM policies, the users file and the audit log.</description>
+  <description>Access control: IAM policies, the users file, roles and the audit log.</description>
 
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-runtime</artifactId></dependency>
@@ -16,6 +16,7 @@
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
 
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

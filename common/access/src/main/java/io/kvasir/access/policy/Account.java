@@ -8,6 +8,10 @@ public record Account(String region, String id) {
         return "arn:aws:iam::" + id + ":user/" + name;
     }
 
+    public String roleArn(String name) {
+        return "arn:aws:iam::" + id + ":role/" + name;
+    }
+
     public String tableArn(String name) {
         return "arn:aws:dynamodb:" + region + ":" + id + ":table/" + name;
     }

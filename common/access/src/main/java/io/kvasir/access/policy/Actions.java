@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 public final class Actions {
     public static final String VIEW_CONSOLE = "kvasir:ViewConsole";
 
+    /// A role's trust allows it, so only a Deny has an effect.
+    public static final String ASSUME_ROLE = "sts:AssumeRole";
+
     /// Permits reading and deleting a resource policy that itself denies this.
     static final String RECOVER_RESOURCE_POLICY = "kvasir:RecoverResourcePolicy";
 
@@ -51,7 +54,11 @@ public final class Actions {
     private static final Pattern FORM = Pattern.compile("\\*|[a-z0-9-]+:[a-z0-9*?_-]+");
 
     static final List<String> ALL =
-            Stream.of(of("dynamodb:", DYNAMODB), of("kvasir:", KVASIR), of("s3:", S3))
+            Stream.of(
+                            of("dynamodb:", DYNAMODB),
+                            of("kvasir:", KVASIR),
+                            of("s3:", S3),
+                            Stream.of(ASSUME_ROLE))
                     .flatMap(actions -> actions)
                     .toList();
 

@@ -25,8 +25,9 @@ record Context(Identity identity, AccessRequest request, List<String> resource) 
             case REQUEST_TAG -> tag(request.requestTags, name);
             case RESOURCE_TAG -> tag(request.resourceTags, name);
             case PRINCIPAL_TAG -> tag(identity.tags(), name);
-            case USERNAME -> List.of(identity.name());
-            case PRINCIPAL_ARN -> List.of(userArn());
+            // The caller chooses a session's name.
+            case USERNAME -> identity.role().isPresent() ? List.of() : List.of(identity.name());
+            case PRINCIPAL_ARN -> List.of(identity.principalArn(request.account));
             case PRINCIPAL_ACCOUNT, RESOURCE_ACCOUNT -> List.of(request.account.id());
             case REQUESTED_REGION -> List.of(request.account.region());
             case CURRENT_TIME -> List.of(request.now.truncatedTo(ChronoUnit.SECONDS).toString());
@@ -35,7 +36,7 @@ record Context(Identity identity, AccessRequest request, List<String> resource) 
     }
 
     String userArn() {
-        return request.account.userArn(identity.name());
+        return identity.arn(request.account);
     }
 
     private static List<String> tag(Map<String, String> tags, KeyName name) {

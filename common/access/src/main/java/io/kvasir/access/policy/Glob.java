@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 
 /// A pattern in which `*` matches any text and `?` one character. Unlike a regular expression, it
 /// cannot take exponential time.
-final class Glob {
+public final class Glob {
     private static final int ANY_TEXT = -'*';
     private static final int ANY_CHARACTER = -'?';
 
@@ -16,7 +16,7 @@ final class Glob {
         this.symbols = symbols.toArray();
     }
 
-    static Glob of(String pattern) {
+    public static Glob of(String pattern) {
         return new Glob(pattern.codePoints().map(c -> c == '*' || c == '?' ? -c : c));
     }
 
@@ -28,7 +28,7 @@ final class Glob {
         return new Glob(parts.stream().flatMapToInt(part -> IntStream.of(part.symbols)));
     }
 
-    boolean matches(String text) {
+    public boolean matches(String text) {
         return matches(text, false);
     }
 

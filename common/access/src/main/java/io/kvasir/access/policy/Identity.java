@@ -4,16 +4,35 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// A caller as policies see it.
 ///
 /// @param tags the values of `aws:PrincipalTag`
-public record Identity(String name, Map<String, String> tags, List<Policy> policies) {
+/// @param role present for a session of that role, whose name is `ROLE/SESSION`
+public record Identity(
+        String name, Map<String, String> tags, List<Policy> policies, Optional<String> role) {
     /// The name of callers without credentials.
     public static final String ANONYMOUS = "anonymous";
 
     public Identity {
         tags = Collections.unmodifiableMap(new LinkedHashMap<>(tags));
         policies = List.copyOf(policies);
+    }
+
+    /// Creates the identity of a user.
+    public Identity(String name, Map<String, String> tags, List<Policy> policies) {
+        this(name, tags, policies, Optional.empty());
+    }
+
+    public String arn(Account account) {
+        return role.isPresent()
+                ? "arn:aws:sts::" + account.id() + ":assumed-role/" + name
+                : account.userArn(name);
+    }
+
+    /// Returns the ARN of the user or role, which all sessions of a role share.
+    public String principalArn(Account account) {
+        return role.map(account::roleArn).orElseGet(() -> account.userArn(name));
     }
 }

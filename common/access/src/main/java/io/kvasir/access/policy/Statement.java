@@ -55,7 +55,8 @@ record Statement(
     /// An Allow for a whole account only delegates to its identity policies. One for `*` excludes
     /// callers without credentials, which DynamoDB does not have.
     private boolean namesCaller(List<String> names, Context context) {
-        if (names.contains(context.userArn())) {
+        if (names.contains(context.userArn())
+                || names.contains(context.identity().principalArn(context.request().account))) {
             return true;
         }
         if (allows) {

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.access.role.Role;
+import io.kvasir.access.role.Roles;
+import io.kvasir.access.role.Sessions;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +24,8 @@ import java.util.regex.Pattern;
 public final class Users {
     public static final int KEYS_MAX = 2;
 
+    private static final List<String> MEMBERS =
+            List.of("users", "roles", "issuers", "sessionKeys", "console");
     private static final Pattern NAME = Pattern.compile("[\\w+=,.@-]{1,64}");
     private static final Pattern KEY_ID = Pattern.compile("[\\w.-]{3,128}");
     private static final Pattern SECRET = Pattern.compile("[!-~]{16,256}");
@@ -32,15 +37,24 @@ public final class Users {
     private final Map<String, User> byKey = new LinkedHashMap<>();
     private final Map<String, String> secrets = new LinkedHashMap<>();
 
-    private Users() {}
+    private final Roles roles;
+    private final Sessions sessions;
+
+    private Users(Roles roles) {
+        this.roles = roles;
+        this.sessions = new Sessions(roles, id -> byKey(id).map(User::name));
+    }
 
     /// @throws InvalidArgumentException if any part is invalid or unsupported
     public static Users parse(String json) {
         JsonNode root = StrictJson.parse(json);
-        if (!root.has("users") || root.size() != 1) {
-            throw new InvalidArgumentException("expected an object whose only member is 'users'");
+        // The message names no other member, which may be a misplaced secret.
+        if (!root.has("users")
+                || !root.propertyStream().map(Map.Entry::getKey).allMatch(MEMBERS::contains)) {
+            throw new InvalidArgumentException(
+                    "expected an object with 'users', whose only members are among " + MEMBERS);
         }
-        Users users = new Users();
+        Users users = new Users(new Roles(root));
         StrictJson.members(root.path("users"), "users")
                 .forEach((name, node) -> {
                     User user = StrictJson.within("user " + name, () -> users.readUser(name, node));
@@ -100,6 +114,14 @@ public final class Users {
         return List.copyOf(byName.values());
     }
 
+    public Roles roles() {
+        return roles;
+    }
+
+    public Sessions sessions() {
+        return sessions;
+    }
+
     public Optional<User> named(String name) {
         return Optional.ofNullable(byName.get(name));
     }
@@ -149,6 +171,11 @@ public final class Users {
                 policy.warnings(account)
                         .forEach(text -> warnings.add("user " + user.name() + ": " + text));
             }
+        }
+        for (Role role : roles.all()) {
+            role.policies().stream()
+                    .flatMap(policy -> policy.warnings(account).stream())
+                    .forEach(text -> warnings.add("role " + role.name() + ": " + text));
         }
         return warnings;
     }

@@ -1,0 +1,218 @@
+package io.kvasir.access.role;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.nimbusds.jwt.JWTClaimsSet;
+import io.kvasir.access.oidc.TokenException;
+import io.kvasir.access.oidc.TokenException.Reason;
+import io.kvasir.access.policy.Identity;
+import io.kvasir.model.error.InvalidArgumentException;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+
+/// The issuer and verifier of sessions, for one version of the users file. A session's token holds
+/// the claims or the access key by which the role trusted its caller. It is valid only while the
+/// role still trusts those.
+public final class Sessions {
+    /// A session from a server whose clock is further ahead would last too long.
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(5);
+
+    private static final int CACHED_SESSIONS_MAX = 16_384;
+
+    /// Fits the header limits of gRPC, and a cookie.
+    private static final int TOKEN_CHARS_MAX = 2_800;
+
+    private static final Pattern NAME = Pattern.compile("[\\w+=,.@-]{2,64}");
+    private static final String ROLE = "role";
+    private static final String CLAIMS = "claims";
+    private static final String KEY = "key";
+
+    /// A request for a session.
+    ///
+    /// @param name identifies the session in the audit log
+    /// @param duration by default an hour, or the role's maximum if that is shorter
+    public record Request(String role, String name, Optional<Duration> duration) {
+        public Request {
+            if (!NAME.matcher(name).matches()) {
+                throw new InvalidArgumentException(
+                        "the session name '%s' must have 2 to 64 letters, digits or characters of _+=,.@-"
+                                .formatted(name));
+            }
+        }
+    }
+
+    private final Roles roles;
+    private final Function<String, Optional<String>> userOfKey;
+    private final Cache<String, Session> verified =
+            CacheBuilder.newBuilder().maximumSize(CACHED_SESSIONS_MAX).build();
+
+    /// @param userOfKey returns the name of the user who has an access key id
+    public Sessions(Roles roles, Function<String, Optional<String>> userOfKey) {
+        this.roles = roles;
+        this.userOfKey = userOfKey;
+    }
+
+    /// Returns the roles that trust a token's claims, in the order of the file.
+    public List<Role> rolesOf(Map<String, List<String>> claims) {
+        return roles.all().stream().filter(role -> role.match(claims).isPresent()).toList();
+    }
+
+    /// Starts a session for the verified claims of an identity token.
+    ///
+    /// @throws TokenException if the role does not exist or trust them
+    public Session forToken(
+            Request request,
+            Map<String, List<String>> claims,
+            Instant now,
+            RandomGenerator random) {
+        var matched = roles.named(request.role).flatMap(role -> role.match(claims));
+        if (matched.isEmpty()) {
+            throw untrusted(
+                    request,
+                    "a token with the issuer %s, audience %s and subject %s"
+                            .formatted(claims.get("iss"), claims.get("aud"), claims.get("sub")));
+        }
+        return issue(request, new JWTClaimsSet.Builder().claim(CLAIMS, matched.get()), now, random);
+    }
+
+    /// Starts a session for a verified access key.
+    ///
+    /// @throws TokenException if the role does not exist or trust its user
+    public Session forKey(Request request, String keyId, Instant now, RandomGenerator random) {
+        if (roles.named(request.role).filter(role -> trustsKey(role, keyId)).isEmpty()) {
+            throw untrusted(request, "the access key " + keyId);
+        }
+        return issue(request, new JWTClaimsSet.Builder().claim(KEY, keyId), now, random);
+    }
+
+    private boolean trustsKey(Role role, String keyId) {
+        return userOfKey.apply(keyId).filter(role.users()::contains).isPresent();
+    }
+
+    private static TokenException untrusted(Request request, String caller) {
+        return new TokenException(
+                Reason.DENIED,
+                "the role '" + request.role + "' does not exist, or does not trust " + caller);
+    }
+
+    private Session issue(
+            Request request, JWTClaimsSet.Builder claims, Instant now, RandomGenerator random) {
+        Duration max = roles.named(request.role).orElseThrow().sessionMax();
+        Duration duration =
+                request.duration.orElse(
+                        max.compareTo(Role.SESSION_DEFAULT) < 0 ? max : Role.SESSION_DEFAULT);
+        if (!duration.isPositive() || duration.compareTo(max) > 0) {
+            throw new InvalidArgumentException(
+                    "the session's duration is %d s; the role allows 1 to %d"
+                            .formatted(duration.toSeconds(), max.toSeconds()));
+        }
+        SessionKey key = roles.keys.getFirst();
+        String id = key.newAccessKeyId(random);
+        // Tokens count in whole seconds. Rounding up keeps the session from being shorter.
+        Instant start = now.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
+        claims.jwtID(id).claim(ROLE, request.role).subject(request.name);
+        claims.issueTime(Date.from(start)).expirationTime(Date.from(start.plus(duration)));
+        String token = key.sign(claims.build());
+        if (token.length() > TOKEN_CHARS_MAX) {
+            throw new InvalidArgumentException(
+                    "the claims that the role matches need a session token of %d characters; the limit is %d"
+                            .formatted(token.length(), TOKEN_CHARS_MAX));
+        }
+        return resolve(id, token, now);
+    }
+
+    /// Returns the secret of a session's access key id. It proves nothing without [#resolve].
+    public Optional<String> secret(String accessKeyId) {
+        return keyOf(accessKeyId).map(key -> key.secret(accessKeyId));
+    }
+
+    private Optional<SessionKey> keyOf(String accessKeyId) {
+        return roles.keys.stream().filter(key -> key.issued(accessKeyId)).findFirst();
+    }
+
+    /// Like [#resolve], and also checks the secret.
+    public Session authenticate(SessionCredentials given, Instant now) {
+        Session session = resolve(given.accessKeyId(), given.token(), now);
+        if (!MessageDigest.isEqual(
+                given.secret().getBytes(UTF_8), session.credentials().secret().getBytes(UTF_8))) {
+            throw invalid();
+        }
+        return session;
+    }
+
+    /// Returns the session of a caller that has proved its secret.
+    ///
+    /// @throws TokenException if the session is invalid, revoked or expired
+    public Session resolve(String accessKeyId, String token, Instant now) {
+        Session session = verified.getIfPresent(token);
+        if (session == null) {
+            session = verify(accessKeyId, token);
+            verified.put(token, session);
+        }
+        if (!session.credentials().accessKeyId().equals(accessKeyId)) {
+            throw invalid();
+        }
+        if (!now.isBefore(session.expiry())) {
+            throw new TokenException(
+                    Reason.EXPIRED,
+                    "the session expired at %s; the server's time is %s"
+                            .formatted(session.expiry(), now));
+        }
+        if (session.start().isAfter(now.plus(CLOCK_SKEW_MAX))) {
+            throw new TokenException(
+                    Reason.INVALID,
+                    "the session starts at %s, but the server's time is %s; check the servers' clocks"
+                            .formatted(session.start(), now));
+        }
+        return session;
+    }
+
+    @SuppressWarnings({
+        "unchecked",
+        "JavaUtilDate"
+    }) // A valid signature means that `issue` wrote it.
+    private Session verify(String accessKeyId, String token) {
+        SessionKey key = keyOf(accessKeyId).orElseThrow(Sessions::invalid);
+        JWTClaimsSet claims =
+                key.verify(token)
+                        .filter(signed -> accessKeyId.equals(signed.getJWTID()))
+                        .orElseThrow(Sessions::invalid);
+        String name = (String) claims.getClaim(ROLE);
+        var matched = (Map<String, List<String>>) claims.getClaim(CLAIMS);
+        Role role =
+                roles.named(name)
+                        .filter(found ->
+                                matched != null
+                                        ? found.match(matched).isPresent()
+                                        : trustsKey(found, (String) claims.getClaim(KEY)))
+                        .orElseThrow(() ->
+                                new TokenException(
+                                        Reason.INVALID,
+                                        "the session was revoked: the role '%s' was removed, or no longer trusts its caller"
+                                                .formatted(name)));
+        return new Session(
+                new SessionCredentials(accessKeyId, key.secret(accessKeyId), token),
+                new Identity(
+                        name + "/" + claims.getSubject(),
+                        role.tags(),
+                        role.policies(),
+                        Optional.of(name)),
+                claims.getIssueTime().toInstant(),
+                claims.getExpirationTime().toInstant());
+    }
+
+    private static TokenException invalid() {
+        return new TokenException(Reason.INVALID, "the session token is missing or invalid");
+    }
+}
