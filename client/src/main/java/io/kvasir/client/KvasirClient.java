@@ -8,6 +8,7 @@ import io.kvasir.client.transport.Credentials;
 import io.kvasir.client.transport.Failover;
 import io.kvasir.client.transport.Retries.Kind;
 import io.kvasir.client.transport.Transport;
+import io.kvasir.client.transport.WebIdentity;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.table.StreamChange;
@@ -467,6 +468,30 @@ public final class KvasirClient implements AutoCloseable {
             return with(
                     config,
                     security.withCredentials(new Credentials(accessKeyId, secretAccessKey)));
+        }
+
+        /// Authenticates to routers with the temporary credentials of a session, until it expires.
+        /// Requires TLS.
+        public Builder credentials(
+                String accessKeyId, String secretAccessKey, String sessionToken) {
+            return with(
+                    config,
+                    security.withCredentials(
+                            Credentials.ofSession(accessKeyId, secretAccessKey, sessionToken)));
+        }
+
+        /// Authenticates to routers as a role, with sessions that the client obtains and renews.
+        /// Requires TLS. If the role rejects the token, requests fail with
+        /// [UnauthenticatedException].
+        ///
+        /// ```java
+        /// KvasirClient.builder().endpoints(routers).tls(authority).webIdentity("shop", token).build();
+        /// ```
+        ///
+        /// @param role its name or ARN
+        /// @param tokenFile holds an OpenID Connect token, and is read again for each session
+        public Builder webIdentity(String role, Path tokenFile) {
+            return with(config, security.withWebIdentity(new WebIdentity(role, tokenFile)));
         }
 
         /// Adds a region that serves item requests while the earlier ones are down. All tables that

@@ -3,17 +3,23 @@ package io.kvasir.cli.option;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.transport.Connector;
 import io.kvasir.client.transport.Credentials;
+import io.kvasir.client.transport.WebIdentity;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /// The TLS settings and credentials of a command, from flags, the environment or a context.
 public record ClientSecurity(Map<Part, String> parts) {
     public static final ClientSecurity NONE = new ClientSecurity(Map.of());
+
+    /// The parts that identify a caller to routers. They all come from the same source.
+    private static final List<Part> CALLER =
+            List.of(Part.ACCESS_KEY, Part.SECRET, Part.SESSION_TOKEN, Part.ROLE, Part.TOKEN_FILE);
 
     /// A setting. Its variable differs from those of servers, whose environment a command may
     /// share. Its name is stored in the contexts file.
@@ -23,7 +29,10 @@ public record ClientSecurity(Map<Part, String> parts) {
         CERTIFICATE("KVASIR_ENDPOINT_CERTIFICATE"),
         KEY("KVASIR_ENDPOINT_KEY"),
         ACCESS_KEY("KVASIR_ACCESS_KEY_ID"),
-        SECRET("KVASIR_SECRET_ACCESS_KEY");
+        SECRET("KVASIR_SECRET_ACCESS_KEY"),
+        SESSION_TOKEN("KVASIR_SESSION_TOKEN"),
+        ROLE("KVASIR_ROLE_ARN"),
+        TOKEN_FILE("KVASIR_WEB_IDENTITY_TOKEN_FILE");
 
         private final String variable;
 
@@ -44,6 +53,20 @@ public record ClientSecurity(Map<Part, String> parts) {
         if (parts.containsKey(Part.ACCESS_KEY) != parts.containsKey(Part.SECRET)) {
             throw new InvalidArgumentException(
                     "set both %s and %s".formatted(Part.ACCESS_KEY.variable, Part.SECRET.variable));
+        }
+        if (parts.containsKey(Part.ROLE) != parts.containsKey(Part.TOKEN_FILE)) {
+            throw new InvalidArgumentException(
+                    "set both %s and %s".formatted(Part.ROLE.variable, Part.TOKEN_FILE.variable));
+        }
+        if (parts.containsKey(Part.SESSION_TOKEN) && !parts.containsKey(Part.ACCESS_KEY)) {
+            throw new InvalidArgumentException(
+                    "%s requires %s"
+                            .formatted(Part.SESSION_TOKEN.variable, Part.ACCESS_KEY.variable));
+        }
+        if (parts.containsKey(Part.ROLE) && parts.containsKey(Part.ACCESS_KEY)) {
+            throw new InvalidArgumentException(
+                    "set only one of %s and %s"
+                            .formatted(Part.ROLE.variable, Part.ACCESS_KEY.variable));
         }
     }
 
@@ -66,9 +89,10 @@ public record ClientSecurity(Map<Part, String> parts) {
 
     /// Keeps a child process from inheriting the variables that identify this command.
     public static ProcessBuilder withoutCredentials(ProcessBuilder child) {
-        for (Part part : new Part[] {Part.CERTIFICATE, Part.KEY, Part.ACCESS_KEY, Part.SECRET}) {
+        for (Part part : new Part[] {Part.CERTIFICATE, Part.KEY}) {
             child.environment().remove(part.variable);
         }
+        CALLER.forEach(part -> child.environment().remove(part.variable));
         return child;
     }
 
@@ -76,6 +100,9 @@ public record ClientSecurity(Map<Part, String> parts) {
     public ClientSecurity or(ClientSecurity defaults) {
         Map<Part, String> all = new EnumMap<>(Part.class);
         all.putAll(defaults.parts);
+        if (CALLER.stream().anyMatch(parts::containsKey)) {
+            CALLER.forEach(all::remove);
+        }
         all.putAll(parts);
         return new ClientSecurity(all);
     }
@@ -101,8 +128,18 @@ public record ClientSecurity(Map<Part, String> parts) {
     }
 
     public Optional<Credentials> credentials() {
+        String secret = parts.getOrDefault(Part.SECRET, "");
+        String token = parts.getOrDefault(Part.SESSION_TOKEN, "");
         return Optional.ofNullable(parts.get(Part.ACCESS_KEY))
-                .map(id -> new Credentials(id, parts.getOrDefault(Part.SECRET, "")));
+                .map(id ->
+                        token.isEmpty()
+                                ? new Credentials(id, secret)
+                                : Credentials.ofSession(id, secret, token));
+    }
+
+    private Optional<WebIdentity> webIdentity() {
+        return file(Part.TOKEN_FILE)
+                .map(file -> new WebIdentity(parts.getOrDefault(Part.ROLE, ""), file));
     }
 
     public KvasirClient.Builder applyTo(KvasirClient.Builder plain) {
@@ -114,6 +151,7 @@ public record ClientSecurity(Map<Part, String> parts) {
                         .orElse(tls);
         return credentials()
                 .map(key -> mutual.credentials(key.accessKeyId(), key.secret()))
+                .or(() -> webIdentity().map(web -> mutual.webIdentity(web.role(), web.tokenFile())))
                 .orElse(mutual);
     }
 
@@ -121,7 +159,7 @@ public record ClientSecurity(Map<Part, String> parts) {
     public Connector.Settings connector() {
         TlsFiles files = new TlsFiles(file(Part.CERTIFICATE), file(Part.KEY), file(Part.AUTHORITY));
         return new Connector.Settings(
-                usesTls() ? Optional.of(files) : Optional.empty(), credentials());
+                usesTls() ? Optional.of(files) : Optional.empty(), credentials(), webIdentity());
     }
 
     /// Omits the secret.

@@ -12,6 +12,7 @@ import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -20,14 +21,19 @@ public final class Connector implements AutoCloseable {
     /// Fits a batch get of 16 MB plus its encoding overhead.
     public static final int MESSAGE_BYTES_MAX = 128 * 1024 * 1024;
 
-    private static final Metadata.Key<String> AUTHORIZATION =
+    static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     /// The security settings of a client.
     ///
     /// @param tls empty for plain text
-    public record Settings(Optional<TlsFiles> tls, Optional<Credentials> credentials) {
-        public static final Settings PLAIN = new Settings(Optional.empty(), Optional.empty());
+    /// @param webIdentity an alternative to `credentials`
+    public record Settings(
+            Optional<TlsFiles> tls,
+            Optional<Credentials> credentials,
+            Optional<WebIdentity> webIdentity) {
+        public static final Settings PLAIN =
+                new Settings(Optional.empty(), Optional.empty(), Optional.empty());
 
         public Settings withAuthority(Optional<Path> authority) {
             TlsFiles files = tls.orElse(TlsFiles.NONE);
@@ -43,40 +49,50 @@ public final class Connector implements AutoCloseable {
         }
 
         public Settings withCredentials(Credentials key) {
-            return new Settings(tls, Optional.of(key));
+            return new Settings(tls, Optional.of(key), Optional.empty());
+        }
+
+        public Settings withWebIdentity(WebIdentity identity) {
+            return new Settings(tls, Optional.empty(), Optional.of(identity));
+        }
+
+        private boolean authenticates() {
+            return credentials.isPresent() || webIdentity.isPresent();
         }
 
         private Settings with(TlsFiles files) {
-            return new Settings(Optional.of(files), credentials);
+            return new Settings(Optional.of(files), credentials, webIdentity);
         }
     }
 
     private final Optional<TlsMaterial> material;
     private final ChannelCredentials channelCredentials;
-    private final Optional<Credentials> user;
+    private final Settings settings;
 
-    private Connector(Optional<TlsMaterial> material, boolean direct, Optional<Credentials> user) {
+    private Connector(Optional<TlsMaterial> material, boolean direct, Settings settings) {
         this.material = material;
         this.channelCredentials =
                 material.map(tls -> direct ? tls.memberCredentials() : tls.credentials())
                         // Loading TlsMaterial would initialize logging, which slows short commands.
                         .orElseGet(InsecureChannelCredentials::create);
-        this.user = user;
+        this.settings = settings;
     }
 
     /// @throws InvalidArgumentException if a file is invalid, or there are credentials without TLS
     public static Connector toRouters(Settings settings) {
-        if (settings.credentials().isPresent() && settings.tls().isEmpty()) {
+        if (settings.authenticates() && settings.tls().isEmpty()) {
             throw new InvalidArgumentException(
                     "credentials are sent only over TLS; " + Endpoints.ENABLE_TLS);
         }
-        return new Connector(settings.tls().map(TlsMaterial::load), false, settings.credentials());
+        // An unreadable token file fails here, instead of at the first request.
+        settings.webIdentity().ifPresent(WebIdentity::request);
+        return new Connector(settings.tls().map(TlsMaterial::load), false, settings);
     }
 
     /// @throws InvalidArgumentException if there are credentials, or TLS without a valid
     ///   certificate
     public static Connector direct(Settings settings) {
-        if (settings.credentials().isPresent()) {
+        if (settings.authenticates()) {
             throw new InvalidArgumentException(
                     "direct mode takes no credentials: it bypasses the routers, which enforce policies");
         }
@@ -85,9 +101,7 @@ public final class Connector implements AutoCloseable {
                     "direct mode with TLS requires a client certificate with the role router");
         }
         return new Connector(
-                settings.tls().map(files -> TlsMaterial.load(files, Role.ROUTER)),
-                true,
-                Optional.empty());
+                settings.tls().map(files -> TlsMaterial.load(files, Role.ROUTER)), true, settings);
     }
 
     public ChannelCredentials channelCredentials() {
@@ -109,11 +123,15 @@ public final class Connector implements AutoCloseable {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget("dns:///" + endpoint, channelCredentials)
                         .directExecutor();
-        if (user.isPresent()) {
+        if (settings.credentials().isPresent()) {
             Metadata headers = new Metadata();
-            headers.put(AUTHORIZATION, user.get().authorization());
+            headers.put(AUTHORIZATION, settings.credentials().get().authorization());
             builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
         }
+        settings.webIdentity()
+                .ifPresent(identity ->
+                        builder.intercept(
+                                new SessionInterceptor(identity, InstantSource.system())));
         return builder;
     }
 

@@ -14,6 +14,11 @@ public record Credentials(String accessKeyId, String secret) {
         }
     }
 
+    /// Returns the credentials of a session, whose token follows its secret in the header.
+    public static Credentials ofSession(String accessKeyId, String secret, String token) {
+        return new Credentials(accessKeyId, secret + ":" + token);
+    }
+
     /// The value of the `authorization` header.
     String authorization() {
         byte[] pair = (accessKeyId + ":" + secret).getBytes(StandardCharsets.UTF_8);

@@ -2,13 +2,18 @@ package io.kvasir.router.access;
 
 import io.kvasir.access.audit.AuditEvent;
 import io.kvasir.access.audit.AuditLog;
+import io.kvasir.access.oidc.TokenException;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.access.role.Session;
+import io.kvasir.access.role.SessionCredentials;
+import io.kvasir.access.role.Sessions;
 import io.kvasir.access.user.User;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
@@ -19,12 +24,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A router's users, policies and audit log. It gives each request a [RequestGuard].
 public final class AccessControl {
+    /// The failure of a request whose session has expired, in DynamoDB's words.
+    public static final RequestFailure SESSION_EXPIRED =
+            RequestFailure.of(
+                    ErrorCode.UNAUTHENTICATED,
+                    "The security token included in the request is expired");
+
     /// A full cache is cleared. All policies of a cluster together are half this size at most.
     private static final int CACHED_POLICY_CHARS_MAX = 8 << 20;
 
@@ -88,6 +100,40 @@ public final class AccessControl {
         return new RequestGuard(this, origin, accessKeyId, user, returnedCapacity);
     }
 
+    /// Begins a request whose access key is verified, and may be that of a session.
+    ///
+    /// @param sessionToken empty if the request has none
+    /// @throws RequestFailedException UNAUTHENTICATED
+    public RequestGuard begin(
+            Origin origin, String accessKeyId, String sessionToken, String returnedCapacity) {
+        return principals.isPresent() && SessionCredentials.isKeyId(accessKeyId)
+                ? beginSession(
+                        origin,
+                        sessions -> sessions.resolve(accessKeyId, sessionToken, clock.instant()),
+                        returnedCapacity)
+                : begin(origin, accessKeyId, returnedCapacity);
+    }
+
+    private RequestGuard beginSession(
+            Origin origin, Function<Sessions, Session> verify, String returnedCapacity) {
+        Session session;
+        try {
+            session = verify.apply(principals.orElseThrow().users().sessions());
+        } catch (TokenException e) {
+            auditRejection(origin, e.code().name());
+            throw e.reason() == TokenException.Reason.EXPIRED
+                    ? SESSION_EXPIRED.toException()
+                    : new RequestFailedException(e.code(), e.getMessage());
+        }
+        User user = new User(session.identity(), List.of());
+        return new RequestGuard(
+                this,
+                origin,
+                session.credentials().accessKeyId(),
+                Optional.of(user),
+                returnedCapacity);
+    }
+
     /// Begins a gRPC request, which always returns its consumed capacity.
     ///
     /// @param authorization the header; null for the user `anonymous`
@@ -99,6 +145,13 @@ public final class AccessControl {
                 throw unauthenticated(
                         origin,
                         "credentials are accepted only over TLS; enable TLS in the client and client-tls on the router");
+            }
+            Optional<SessionCredentials> session = SessionCredentials.ofHeader(authorization);
+            if (session.isPresent()) {
+                return beginSession(
+                        origin,
+                        sessions -> sessions.authenticate(session.get(), clock.instant()),
+                        "TOTAL");
             }
             accessKeyId =
                     principals.get().verify(authorization).orElseThrow(() -> invalidKey(origin));

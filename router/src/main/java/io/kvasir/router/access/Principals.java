@@ -1,5 +1,6 @@
 package io.kvasir.router.access;
 
+import io.kvasir.access.role.SessionCredentials;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.runtime.settings.SettingsException;
@@ -39,7 +40,14 @@ public final class Principals {
     /// Returns null for an unknown key.
     public @Nullable String secret(String accessKeyId) {
         @Nullable String secret = unrestricted.get(accessKeyId);
+        if (SessionCredentials.isKeyId(accessKeyId)) {
+            return users.get().sessions().secret(accessKeyId).orElse(null);
+        }
         return secret != null ? secret : users.get().secrets().get(accessKeyId);
+    }
+
+    Users users() {
+        return users.get();
     }
 
     /// @param accessKeyId empty for a caller without credentials

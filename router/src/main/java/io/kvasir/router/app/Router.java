@@ -10,6 +10,7 @@ import io.kvasir.partiql.StatementService;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Principals;
+import io.kvasir.router.access.RoleAccess;
 import io.kvasir.router.access.TableWarnings;
 import io.kvasir.router.auth.Authenticator;
 import io.kvasir.router.auth.CredentialsFile;
@@ -30,6 +31,7 @@ import io.kvasir.router.grpc.ErrorStatusAdapter;
 import io.kvasir.router.grpc.GroupsService;
 import io.kvasir.router.grpc.MaintenanceService;
 import io.kvasir.router.grpc.ResponseAccounting;
+import io.kvasir.router.grpc.SessionsService;
 import io.kvasir.router.grpc.TablesService;
 import io.kvasir.router.http.HttpServer;
 import io.kvasir.router.http.NettyHttpServer;
@@ -37,6 +39,7 @@ import io.kvasir.router.limit.DelayLimit;
 import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.router.metrics.RouterMetrics;
+import io.kvasir.router.sts.StsEndpoint;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
@@ -69,7 +72,6 @@ import org.slf4j.LoggerFactory;
 /// A running router. It listens immediately and serves requests once it has a partition map.
 public final class Router implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
-    private static final String SERVICE_SIGNED_FOR = "dynamodb";
 
     /// Unsent responses may use 1/`UNSENT_HEAP_PART` of the heap before reads are throttled.
     private static final int UNSENT_HEAP_PART = 8;
@@ -122,7 +124,8 @@ public final class Router implements AutoCloseable {
             RouterMetrics metrics,
             ExecutorService threads,
             JobServices jobs,
-            Optional<AccessControl> access) {
+            Optional<AccessControl> access,
+            RoleAccess roles) {
         DataPlane served(DataPlane cached) {
             return metrics.measuring(guarded(config, cached));
         }
@@ -179,7 +182,8 @@ public final class Router implements AutoCloseable {
                         metrics,
                         threads,
                         jobs,
-                        access);
+                        access,
+                        new RoleAccess(access));
         ConsoleLink console = parts.add(new ConsoleLink(config.security().users().isPresent()));
         InspectionService own = new InspectionService("router", config.name(), registry);
         RpcServer grpc = startGrpc(shared, own, console, parts);
@@ -238,15 +242,18 @@ public final class Router implements AutoCloseable {
                         new ClusterService(core, dispatcher));
         List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
         interceptors.add(new ResponseAccounting(shared.unsent, shared.network::disconnect));
+        Stream<BindableService> guarded =
+                Stream.concat(services, shared.jobs.grpc(dispatcher, shared.operations()))
+                        .map(shared::served)
+                        .map(console::offer);
+        BindableService sessions =
+                ErrorStatusAdapter.of(new SessionsService(shared.roles, dispatcher));
         RpcServer grpc =
                 RpcServer.start(
                         shared.network,
                         config.host(),
                         config.grpcPort(),
-                        Stream.concat(services, shared.jobs.grpc(dispatcher, shared.operations()))
-                                .map(shared::served)
-                                .map(console::offer)
-                                .toList(),
+                        Stream.concat(guarded, Stream.of(sessions)).toList(),
                         interceptors,
                         DataService.NEVER_BLOCKING,
                         config.grpcConnectionAge(),
@@ -294,14 +301,13 @@ public final class Router implements AutoCloseable {
         return config.dynamodb().credentials().map(CredentialsFile::read).orElse(Map.of());
     }
 
-    private static Authenticator authenticator(Shared shared, Clock clock) {
+    private static Authenticator authenticator(Shared shared, String service, Clock clock) {
         Optional<Principals> principals = shared.access.flatMap(AccessControl::principals);
         if (principals.isPresent()) {
-            return Authenticator.verifying(principals.get()::secret, SERVICE_SIGNED_FOR, clock);
+            return Authenticator.verifying(principals.get()::secret, service, clock);
         }
         return shared.config.dynamodb().credentials().isPresent()
-                ? Authenticator.verifying(
-                        unrestrictedKeys(shared.config), SERVICE_SIGNED_FOR, clock)
+                ? Authenticator.verifying(unrestrictedKeys(shared.config), service, clock)
                 : Authenticator.accepting(clock);
     }
 
@@ -376,7 +382,7 @@ public final class Router implements AutoCloseable {
         DynamoDbEndpoint endpoint =
                 new DynamoDbEndpoint(
                         shared.operations(),
-                        authenticator(shared, clock),
+                        authenticator(shared, "dynamodb", clock),
                         shared.access,
                         arn,
                         shared.limit,
@@ -392,7 +398,11 @@ public final class Router implements AutoCloseable {
                 DynamoDbEndpoint.BODY_BYTES_MAX,
                 bodies,
                 shared.unsent,
-                TracedEndpoint.of(endpoint, shared.tracing),
+                new StsEndpoint(
+                        TracedEndpoint.of(endpoint, shared.tracing),
+                        shared.roles,
+                        authenticator(shared, "sts", clock),
+                        shared.threads),
                 shared.tls.dynamoDb());
     }
 

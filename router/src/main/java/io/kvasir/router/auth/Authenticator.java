@@ -7,6 +7,7 @@ import io.kvasir.router.http.HttpRequest;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,15 @@ public final class Authenticator {
                             ? new Authenticated(signed.accessKeyId())
                             : signatures.get().verify(request, signed, clock.instant());
         };
+    }
+
+    /// Returns the token of a request's temporary credentials; empty if it has none.
+    public static String sessionToken(HttpRequest request) {
+        @Nullable String header = request.header("x-amz-security-token");
+        return header != null || request.rawQuery().isEmpty()
+                ? Objects.requireNonNullElse(header, "")
+                : CanonicalRequest.decodedQuery(request.rawQuery())
+                        .getOrDefault("X-Amz-Security-Token", "");
     }
 
     /// Returns the region that a request is signed for; empty if it names none.

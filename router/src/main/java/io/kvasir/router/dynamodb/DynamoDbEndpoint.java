@@ -350,9 +350,12 @@ public final class DynamoDbEndpoint implements HttpHandler {
                             .begin(
                                     origin(request, operation),
                                     principal,
+                                    Authenticator.sessionToken(request),
                                     ConsumedCapacity.wanted(input).name());
         } catch (RequestFailedException e) {
-            throw ErrorMapping.exception(e.failure());
+            throw e.failure().equals(AccessControl.SESSION_EXPIRED)
+                    ? DynamoDbException.of(DynamoDbErrorType.EXPIRED_TOKEN, e.failure().message())
+                    : ErrorMapping.exception(e.failure());
         }
         return CompletableFuture.completedFuture(
                         new Call(host, principal, operation.name(), cacheAge, guard, region))

@@ -14,6 +14,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
@@ -51,6 +52,12 @@ public final class AccessInterceptor implements ServerInterceptor {
     /// sets it.
     public static final Attributes.Key<ConsoleCall> CONSOLE = Attributes.Key.create("console");
 
+    /// A stream cannot change its credentials. This failure makes its client retry on a new call.
+    static final RequestFailure EXPIRED_DURING_CALL =
+            RequestFailure.of(
+                    ErrorCode.UNAVAILABLE,
+                    "the session expired during the call; call again with new credentials");
+
     private static final String API = "grpc";
     private static final MethodRules RULES = new MethodRules();
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -78,11 +85,9 @@ public final class AccessInterceptor implements ServerInterceptor {
         @Nullable String authorization = headers.get(AUTHORIZATION);
         @Nullable ConsoleCall console = call.getAttributes().get(CONSOLE);
         Function<String, RequestGuard> guards =
-                operation ->
-                        console != null
-                                ? begin(console, operation)
-                                : control.authenticate(
-                                        new Origin(API, operation, peer), authorization);
+                console != null
+                        ? operation -> begin(console, operation)
+                        : guards(peer, authorization);
         Optional<MethodRules.Rule<Q>> rule = RULES.of(call.getMethodDescriptor());
         if (rule.isPresent() && rule.get().check() == MethodRules.Check.ITEMS) {
             return Contexts.interceptCall(
@@ -105,10 +110,29 @@ public final class AccessInterceptor implements ServerInterceptor {
                         : next.startCall(guarded, headers));
     }
 
+    private Function<String, RequestGuard> guards(Peer peer, @Nullable String authorization) {
+        AtomicBoolean wasValid = new AtomicBoolean();
+        return operation -> {
+            try {
+                RequestGuard guard =
+                        control.authenticate(new Origin(API, operation, peer), authorization);
+                wasValid.setRelease(true);
+                return guard;
+            } catch (RequestFailedException e) {
+                throw wasValid.get() && e.failure().equals(AccessControl.SESSION_EXPIRED)
+                        ? EXPIRED_DURING_CALL.toException()
+                        : e;
+            }
+        };
+    }
+
     private RequestGuard begin(ConsoleCall call, String operation) {
         Peer browser = new Peer(call.getPeer(), call.getSecure());
         return control.begin(
-                new Origin("console", operation, browser), call.getAccessKeyId(), "TOTAL");
+                new Origin("console", operation, browser),
+                call.getAccessKeyId(),
+                call.getSessionToken(),
+                "TOTAL");
     }
 
     /// A call with one request.

@@ -238,7 +238,8 @@ final class Exchanges {
 
                         @Override
                         public void failed(RequestFailure failure) {
-                            if (failure.code() == ErrorCode.UNAUTHENTICATED) {
+                            if (failure.code() == ErrorCode.UNAUTHENTICATED
+                                    || failure.equals(AccessInterceptor.EXPIRED_DURING_CALL)) {
                                 // A status would also fail the writes in flight, which may succeed.
                                 close();
                             }

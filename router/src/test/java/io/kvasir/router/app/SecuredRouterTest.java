@@ -265,6 +265,8 @@ class SecuredRouterTest {
                                 .matcher(services)
                                 .results()
                                 .map(MatchResult::group))
+                // Its callers have no credentials yet, and it reads no data.
+                .filteredOn(name -> !name.equals("kvasir.v1.Sessions"))
                 .hasSameElementsAs(METHODS.stream().map(MethodDescriptor::getServiceName).toList());
         assertThat(rows().map(row -> method(row.method()).getFullMethodName()))
                 .as("a new method needs a rule in MethodRules and a row here")

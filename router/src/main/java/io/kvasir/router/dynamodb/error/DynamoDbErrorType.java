@@ -9,6 +9,7 @@ public enum DynamoDbErrorType {
     INCOMPLETE_SIGNATURE(Prefix.SERVICE, "IncompleteSignatureException", 400),
     INVALID_SIGNATURE(Prefix.SERVICE, "InvalidSignatureException", 400),
     UNRECOGNIZED_CLIENT(Prefix.SERVICE, "UnrecognizedClientException", 400),
+    EXPIRED_TOKEN(Prefix.SERVICE, "ExpiredTokenException", 400),
     ACCESS_DENIED(Prefix.SERVICE, "AccessDeniedException", 400),
     REQUEST_ENTITY_TOO_LARGE(Prefix.SERVICE, "RequestEntityTooLargeException", 413),
     CONDITIONAL_CHECK_FAILED(Prefix.DYNAMODB, "ConditionalCheckFailedException", 400),

@@ -1,0 +1,241 @@
+package io.kvasir.router.sts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.xml.XmlEscapers;
+import io.kvasir.access.oidc.TokenException;
+import io.kvasir.access.policy.Identity;
+import io.kvasir.access.role.Session;
+import io.kvasir.access.role.Sessions;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.router.access.Origin;
+import io.kvasir.router.access.RoleAccess;
+import io.kvasir.router.auth.AuthResult;
+import io.kvasir.router.auth.Authenticator;
+import io.kvasir.router.http.HttpHandler;
+import io.kvasir.router.http.HttpReply;
+import io.kvasir.router.http.HttpRequest;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/// The HTTP handler of STS's query protocol, which shares the DynamoDB port.
+///
+/// @param dynamoDb serves all other requests
+/// @param authenticator checks signatures for the service `sts`
+public record StsEndpoint(
+        HttpHandler dynamoDb, RoleAccess roles, Authenticator authenticator, Executor threads)
+        implements HttpHandler {
+    private static final int BODY_BYTES_MAX = 64 << 10;
+    private static final String FORM = "application/x-www-form-urlencoded";
+    private static final String VERSION = "2011-06-15";
+    private static final String NAMESPACE = "https://sts.amazonaws.com/doc/" + VERSION + "/";
+    private static final String WEB_IDENTITY = "AssumeRoleWithWebIdentity";
+    private static final String CALLER_IDENTITY = "GetCallerIdentity";
+
+    /// Others are rejected: ignoring a session policy would grant more than the caller wants.
+    private static final List<String> PARAMETERS =
+            List.of(
+                    "Action",
+                    "Version",
+                    "RoleArn",
+                    "RoleSessionName",
+                    "DurationSeconds",
+                    "WebIdentityToken");
+
+    @Override
+    public CompletableFuture<HttpReply> handle(HttpRequest request) {
+        boolean isSts =
+                request.headers()
+                                .getOrDefault("content-type", "")
+                                .regionMatches(true, 0, FORM, 0, FORM.length())
+                        && request.method().equals("POST")
+                        && request.body().length() <= BODY_BYTES_MAX
+                        && body(request).contains("Version=" + VERSION);
+        return isSts
+                ? CompletableFuture.supplyAsync(() -> respond(request), threads)
+                : dynamoDb.handle(request);
+    }
+
+    private static String body(HttpRequest request) {
+        return new String(request.body().array(), UTF_8);
+    }
+
+    private HttpReply respond(HttpRequest request) {
+        try {
+            Map<String, String> form = form(body(request));
+            String action = required(form, "Action");
+            Origin origin = new Origin("sts", action, request.peer());
+            return switch (action) {
+                case WEB_IDENTITY -> assumeWithToken(origin, form);
+                case "AssumeRole", CALLER_IDENTITY -> signed(origin, request, form);
+                default ->
+                        error(
+                                400,
+                                "InvalidAction",
+                                "the action '%s' is not one of AssumeRole, %s and %s"
+                                        .formatted(action, WEB_IDENTITY, CALLER_IDENTITY));
+            };
+        } catch (InvalidArgumentException e) {
+            return error(400, "ValidationError", String.valueOf(e.getMessage()));
+        } catch (TokenException e) {
+            return switch (e.reason()) {
+                case INVALID -> error(400, "InvalidIdentityToken", e.getMessage());
+                case EXPIRED -> error(400, "ExpiredTokenException", e.getMessage());
+                case DENIED -> error(403, "AccessDenied", e.getMessage());
+                case ISSUER_UNAVAILABLE -> error(400, "IDPCommunicationError", e.getMessage());
+            };
+        }
+    }
+
+    private static Map<String, String> form(String body) {
+        Map<String, List<String>> decoded;
+        try {
+            decoded = new QueryStringDecoder(body, false).parameters();
+        } catch (IllegalArgumentException _) {
+            throw new InvalidArgumentException("the body has an invalid percent-encoding");
+        }
+        Map<String, String> form = new LinkedHashMap<>();
+        decoded.forEach((name, values) -> {
+            if (!PARAMETERS.contains(name) || values.size() > 1) {
+                throw new InvalidArgumentException(
+                        "the parameter '" + name + "' is repeated, or not one of " + PARAMETERS);
+            }
+            form.put(name, values.getFirst());
+        });
+        return form;
+    }
+
+    private static String required(Map<String, String> form, String name) {
+        String value = form.getOrDefault(name, "");
+        if (value.isEmpty()) {
+            throw new InvalidArgumentException("the parameter " + name + " is required");
+        }
+        return value;
+    }
+
+    private Sessions.Request sessionRequest(Map<String, String> form) {
+        Optional<String> seconds = Optional.ofNullable(form.get("DurationSeconds"));
+        if (seconds.isPresent() && !seconds.get().matches("\\d{1,9}")) {
+            throw new InvalidArgumentException(
+                    "DurationSeconds '" + seconds.get() + "' must be a number of at most 9 digits");
+        }
+        return new Sessions.Request(
+                roles.roleName(required(form, "RoleArn")),
+                required(form, "RoleSessionName"),
+                seconds.map(Long::valueOf).map(Duration::ofSeconds));
+    }
+
+    private HttpReply assumeWithToken(Origin origin, Map<String, String> form) {
+        RoleAccess.WebSession web =
+                roles.assumeWithToken(
+                        origin, sessionRequest(form), required(form, "WebIdentityToken"));
+        return result(
+                origin,
+                session(web.session()),
+                text("SubjectFromWebIdentityToken", claim(web, "sub")),
+                text("Provider", claim(web, "iss")),
+                text("Audience", claim(web, "aud")));
+    }
+
+    private static String claim(RoleAccess.WebSession web, String name) {
+        return web.claims().getOrDefault(name, List.of("")).getFirst();
+    }
+
+    private HttpReply signed(Origin origin, HttpRequest request, Map<String, String> form) {
+        AuthResult result = authenticator.authenticate(request);
+        if (result instanceof AuthResult.Rejected rejected) {
+            String code =
+                    switch (rejected.reason()) {
+                        case MISSING_TOKEN -> "MissingAuthenticationToken";
+                        case INCOMPLETE_SIGNATURE -> "IncompleteSignature";
+                        case INVALID_SIGNATURE -> "SignatureDoesNotMatch";
+                        case UNKNOWN_CLIENT -> "InvalidClientTokenId";
+                    };
+            roles.auditRejection(origin, code);
+            return error(403, code, rejected.message());
+        }
+        String keyId = ((AuthResult.Authenticated) result).accessKeyId();
+        Identity caller = roles.caller(origin, keyId, Authenticator.sessionToken(request));
+        return origin.operation().equals(CALLER_IDENTITY)
+                ? result(
+                        origin,
+                        text("Arn", caller.arn(roles.account())),
+                        text("UserId", id(caller)),
+                        text("Account", roles.account().id()))
+                : result(
+                        origin,
+                        session(roles.assumeWithKey(origin, sessionRequest(form), caller, keyId)));
+    }
+
+    private static String id(Identity identity) {
+        return identity.name().replace('/', ':');
+    }
+
+    private String session(Session session) {
+        return element(
+                        "Credentials",
+                        text("AccessKeyId", session.credentials().accessKeyId()),
+                        text("SecretAccessKey", session.credentials().secret()),
+                        text("SessionToken", session.credentials().token()),
+                        text("Expiration", session.expiry().toString()))
+                + element(
+                        "AssumedRoleUser",
+                        text("Arn", session.identity().arn(roles.account())),
+                        text("AssumedRoleId", id(session.identity())));
+    }
+
+    private static HttpReply result(Origin origin, String... members) {
+        String id = UUID.randomUUID().toString();
+        String content =
+                element(origin.operation() + "Result", members)
+                        + element("ResponseMetadata", text("RequestId", id));
+        return reply(200, origin.operation() + "Response", content, id);
+    }
+
+    private static HttpReply error(int status, String code, String message) {
+        String id = UUID.randomUUID().toString();
+        String error =
+                element(
+                        "Error",
+                        text("Type", "Sender"),
+                        text("Code", code),
+                        text("Message", ErrorText.message(message)));
+        return reply(status, "ErrorResponse", error + text("RequestId", id), id);
+    }
+
+    private static HttpReply reply(int status, String root, String content, String requestId) {
+        SequencedMap<String, String> headers = new LinkedHashMap<>();
+        headers.put("x-amzn-RequestId", requestId);
+        headers.put("Content-Type", "text/xml");
+        String xml = "<%1$s xmlns=\"%2$s\">%3$s</%1$s>\n".formatted(root, NAMESPACE, content);
+        return new HttpReply(status, headers, Bytes.utf8(xml));
+    }
+
+    private static String element(String name, String... children) {
+        return "<" + name + ">" + String.join("", children) + "</" + name + ">";
+    }
+
+    private static String text(String name, String value) {
+        return element(name, XmlEscapers.xmlContentEscaper().escape(value));
+    }
+
+    @Override
+    public HttpReply rejectTooLong(long bodyBytesMax) {
+        return dynamoDb.rejectTooLong(bodyBytesMax);
+    }
+
+    @Override
+    public HttpReply rejectOverloaded() {
+        return dynamoDb.rejectOverloaded();
+    }
+}
