@@ -27,7 +27,7 @@ public final class Console implements Page.Source {
     private static final String API = "/console/api/";
 
     /// Same-origin content only: no inline scripts, external hosts or framing.
-    private static final Map<String, String> HEADERS =
+    static final Map<String, String> HEADERS =
             Map.of(
                     "Content-Security-Policy",
                     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
@@ -134,6 +134,11 @@ public final class Console implements Page.Source {
     private Json session(Page.Request request) {
         return Json.object()
                 .put("user", request.login().map(Page.Login::user).orElse(""))
+                .put(
+                        "canLogOut",
+                        request.login()
+                                .filter(login -> !login.sessionToken().isEmpty())
+                                .isPresent())
                 .put("hasUsers", access == DataAccess.LOGIN)
                 .put("dataDenial", access.denial(request).orElse(""));
     }

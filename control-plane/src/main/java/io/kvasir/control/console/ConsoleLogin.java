@@ -5,38 +5,48 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.kvasir.access.audit.AuditEvent;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.audit.AuditLog;
+import io.kvasir.access.oidc.CodeFlow;
+import io.kvasir.access.oidc.IdentityTokens;
+import io.kvasir.access.oidc.TokenException;
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Actions;
 import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.Decision;
+import io.kvasir.access.role.Session;
+import io.kvasir.access.role.SessionCredentials;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersFile;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.http.Page;
 import io.kvasir.runtime.settings.SettingsException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// HTTP Basic authentication and authorization in front of the console. The user name is an access
-/// key id, and the password its secret. There are no sessions, so a removed key stops working with
-/// the next request.
+/// Authentication and authorization in front of the console: HTTP Basic with an access key id and
+/// its secret, or [SingleSignOn]. Each request is checked against the current users file, so a
+/// removed key or role stops working at once.
 public final class ConsoleLogin implements Page.Source, AutoCloseable {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
-    private static final Map<String, String> CHALLENGE =
-            Map.of("WWW-Authenticate", "Basic realm=\"Kvasir\"");
+    private static final int UNAVAILABLE = 503;
+    private static final List<String> LOGIN_PATHS =
+            List.of(Console.LOGIN, SingleSignOn.START, CodeFlow.CALLBACK, SingleSignOn.LOGOUT);
 
     private final Page.Source console;
     private final UsersFile users;
     private final AuditLog audit;
     private final Clock clock;
+    private final IdentityTokens tokens = new IdentityTokens();
+    private final SecureRandom random = new SecureRandom();
 
     private ConsoleLogin(Page.Source console, UsersFile users, AuditLog audit, Clock clock) {
         this.console = console;
@@ -74,40 +84,130 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
 
     @Override
     public Optional<Page> get(Page.Request request) {
-
         Users current = users.current();
-        if (request.authorization().isEmpty()
-                && !request.path().equals(Console.LOGIN)
-                && decide(current.anonymous(), request).isAllowed()) {
+        Optional<SingleSignOn> signOn = signOn(current);
+        String path = request.path();
+        boolean hasSession = signOn.isPresent() && signOn.get().hasSession(request);
+        boolean isAnonymous =
+                request.authorization().isEmpty() && !hasSession && !LOGIN_PATHS.contains(path);
+        if (path.equals(LoginPage.STYLE)
+                || (isAnonymous && decide(current.anonymous(), request).isAllowed())) {
             return console.get(request);
         }
         if (!request.secure() && !request.peer().isLoopbackAddress()) {
             // A challenge would make the browser send the secret in plain text.
+            String reason =
+                    "logging in from another machine requires HTTPS; see the setting http-tls";
             return reject(
                     request,
                     "",
-                    ErrorCode.UNAUTHENTICATED,
-                    FORBIDDEN,
-                    "logging in from another machine requires HTTPS; see the setting http-tls");
+                    new LoginPage(FORBIDDEN, ErrorCode.UNAUTHENTICATED, reason, false));
+        }
+        try {
+            return switch (path) {
+                case SingleSignOn.START -> signOn.map(SingleSignOn::start);
+                case CodeFlow.CALLBACK -> signOn.map(sso -> finish(sso, request));
+                case SingleSignOn.LOGOUT -> signOn.map(SingleSignOn::leave);
+                default ->
+                        hasSession && !path.equals(Console.LOGIN)
+                                ? withSession(
+                                        signOn.orElseThrow().session(request, clock.instant()),
+                                        request)
+                                : withKey(current, request);
+            };
+        } catch (TokenException e) {
+            int status = e.code() == ErrorCode.UNAVAILABLE ? UNAVAILABLE : FORBIDDEN;
+            return reject(request, "", new LoginPage(status, e.code(), e.getMessage(), false));
+        } catch (InvalidArgumentException e) {
+            String reason = String.valueOf(e.getMessage());
+            return reject(
+                    request,
+                    "",
+                    new LoginPage(FORBIDDEN, ErrorCode.PERMISSION_DENIED, reason, false));
+        }
+    }
+
+    private Optional<SingleSignOn> signOn(Users current) {
+        return current.roles()
+                .console()
+                .map(flow -> new SingleSignOn(flow, current.sessions(), tokens, random));
+    }
+
+    private Page finish(SingleSignOn signOn, Page.Request request) {
+        SingleSignOn.Login login =
+                signOn.finish(
+                        request,
+                        session -> decide(user(session), request).isAllowed(),
+                        clock.instant());
+        audit.record(
+                new AuditEvent(
+                        AuditEvent.Kind.ADMINISTRATION,
+                        login.subject(),
+                        login.session().credentials().accessKeyId(),
+                        request.peer().getHostAddress(),
+                        "console",
+                        "sts:AssumeRoleWithWebIdentity",
+                        login.session().identity().principalArn(Account.DEFAULT),
+                        "done",
+                        List.of()));
+        return signOn.enter(login.session());
+    }
+
+    private static User user(Session session) {
+        return new User(session.identity(), List.of());
+    }
+
+    private Optional<Page> withSession(Session session, Page.Request request) {
+        SessionCredentials credentials = session.credentials();
+        return authorized(user(session), credentials.accessKeyId(), credentials.token(), request);
+    }
+
+    private Optional<Page> withKey(Users current, Page.Request request) {
+        Optional<SingleSignOn> signOn = signOn(current);
+        boolean isLogin = request.path().equals(Console.LOGIN);
+        boolean wantsKey =
+                isLogin
+                        ? request.query().containsKey(LoginPage.WITH_KEY)
+                        : request.authorization().isPresent();
+        if (signOn.isPresent() && !wantsKey) {
+            return reject(
+                    request,
+                    "",
+                    new LoginPage(
+                            FORBIDDEN,
+                            ErrorCode.UNAUTHENTICATED,
+                            "log in to use the console",
+                            false));
         }
         Optional<User> user = request.authorization().flatMap(current::authenticateBasic);
         if (user.isEmpty()) {
+            String reason =
+                    "log in with an access key id as the user name and its secret as the password";
             return reject(
                     request,
                     "",
-                    ErrorCode.UNAUTHENTICATED,
-                    UNAUTHORIZED,
-                    "log in with an access key id as the user name and its secret as the password");
+                    new LoginPage(UNAUTHORIZED, ErrorCode.UNAUTHENTICATED, reason, true));
         }
-        Decision decision = decide(user.get(), request);
-        return decision.isAllowed()
-                ? console.get(request.by(new Page.Login(user.get().name(), accessKeyId(request))))
-                : reject(
-                        request,
-                        user.get().name(),
-                        ErrorCode.PERMISSION_DENIED,
-                        FORBIDDEN,
-                        decision.message());
+        Optional<Page> page = authorized(user.get(), accessKeyId(request), "", request);
+        // A session's cookie would take precedence over the key.
+        return isLogin && signOn.isPresent() && decide(user.get(), request).isAllowed()
+                ? signOn.map(SingleSignOn::leave)
+                : page;
+    }
+
+    private Optional<Page> authorized(
+            User user, String accessKeyId, String sessionToken, Page.Request request) {
+        Decision decision = decide(user, request);
+        if (decision.isAllowed()) {
+            return console.get(request.by(new Page.Login(user.name(), accessKeyId, sessionToken)));
+        }
+        // Only a challenge makes the browser forget this key, and prompt for another.
+        boolean challenges = request.query().containsKey(LoginPage.WITH_KEY);
+        int status = challenges ? UNAUTHORIZED : FORBIDDEN;
+        return reject(
+                request,
+                user.name(),
+                new LoginPage(status, ErrorCode.PERMISSION_DENIED, decision.message(), challenges));
     }
 
     private static String accessKeyId(Page.Request authenticated) {
@@ -124,8 +224,7 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
                 Optional.empty());
     }
 
-    private Optional<Page> reject(
-            Page.Request request, String user, ErrorCode outcome, int status, String reason) {
+    private Optional<Page> reject(Page.Request request, String user, LoginPage page) {
         audit.record(
                 new AuditEvent(
                         AuditEvent.Kind.DENIAL,
@@ -135,14 +234,9 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
                         "console",
                         Actions.VIEW_CONSOLE,
                         "*",
-                        outcome.name(),
+                        page.code().name(),
                         List.of()));
-        return Optional.of(
-                new Page(
-                        status,
-                        "application/json",
-                        ApiResponse.failed(status, reason).json(),
-                        status == UNAUTHORIZED ? CHALLENGE : Map.of()));
+        return Optional.of(page.render(request, signOn(users.current())));
     }
 
     @Override

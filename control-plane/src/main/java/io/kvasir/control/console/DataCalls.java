@@ -83,6 +83,10 @@ final class DataCalls {
                                     .setRequest(input.toByteString())
                                     .setAccessKeyId(
                                             request.login().map(Page.Login::accessKeyId).orElse(""))
+                                    .setSessionToken(
+                                            request.login()
+                                                    .map(Page.Login::sessionToken)
+                                                    .orElse(""))
                                     .setPeer(InetAddresses.toAddrString(request.peer()))
                                     .setSecure(request.secure()));
             return new ApiResponse(

@@ -123,6 +123,7 @@ start.poll(CLUSTER_MS, () => get('session'), (found) => {
   start.leave();
   session = found;
   tell('user', session.user ? `Logged in as ${session.user}` : session.hasUsers && link('/console/login', 'Log in'));
+  if (session.canLogOut) byId('user').append(' ', link('/console/logout', 'Log out'));
   addEventListener('hashchange', () => {
     navigate();
     byId('title').focus();

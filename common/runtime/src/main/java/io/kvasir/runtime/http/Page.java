@@ -17,7 +17,14 @@ public record Page(int status, String contentType, Bytes body, Map<String, Strin
     }
 
     /// An authenticated user.
-    public record Login(String user, String accessKeyId) {}
+    ///
+    /// @param sessionToken empty unless the access key is that of a session
+    public record Login(String user, String accessKeyId, String sessionToken) {
+        @Override
+        public String toString() {
+            return user;
+        }
+    }
 
     /// A GET request, or a POST request with a JSON body.
     ///

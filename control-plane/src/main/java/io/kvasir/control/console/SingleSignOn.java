@@ -1,0 +1,135 @@
+package io.kvasir.control.console;
+
+import io.kvasir.access.oidc.CodeFlow;
+import io.kvasir.access.oidc.IdentityTokens;
+import io.kvasir.access.oidc.TokenException;
+import io.kvasir.access.role.Role;
+import io.kvasir.access.role.Session;
+import io.kvasir.access.role.SessionCredentials;
+import io.kvasir.access.role.Sessions;
+import io.kvasir.model.Bytes;
+import io.kvasir.runtime.http.Page;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The browser's side of a login through OpenID Connect. The login in progress and the session are
+/// cookies, so every control plane accepts them. Rejections are thrown as [TokenException].
+record SingleSignOn(CodeFlow flow, Sessions sessions, IdentityTokens tokens, SecureRandom random) {
+    static final String START = "/console/sso";
+    static final String LOGOUT = "/console/logout";
+
+    private static final String LOGIN_COOKIE = "kvasir-login";
+    private static final String SESSION_COOKIE = "kvasir-session";
+    private static final int LOGIN_SECONDS_MAX = 600;
+    private static final int SEED_BYTES = 32;
+    private static final int NAME_CHARS_MAX = 64;
+
+    /// A completed login, and the `sub` claim of its token.
+    record Login(Session session, String subject) {}
+
+    /// On the configured host, because the callback needs the cookie that this page sets.
+    String startUrl() {
+        return flow.redirectUrl().resolve(START).toString();
+    }
+
+    Page start() {
+        byte[] bytes = new byte[SEED_BYTES];
+        random.nextBytes(bytes);
+        String seed = HexFormat.of().formatHex(bytes);
+        return redirect(
+                flow.start(seed), cookie(LOGIN_COOKIE, seed) + "; Max-Age=" + LOGIN_SECONDS_MAX);
+    }
+
+    /// Starts a session of the first role that trusts the token and is `eligible`.
+    Login finish(Page.Request request, Predicate<Session> eligible, Instant now) {
+        var claims =
+                flow.finish(read(request, LOGIN_COOKIE).orElse(""), request.query(), tokens, now);
+        String subject = claims.getOrDefault("sub", List.of("")).getFirst();
+        for (Role role : sessions.rolesOf(claims)) {
+            var wanted =
+                    new Sessions.Request(
+                            role.name(), sessionName(claims), Optional.of(role.sessionMax()));
+            Session session = sessions.forToken(wanted, claims, now, random);
+            if (eligible.test(session)) {
+                return new Login(session, subject);
+            }
+        }
+        throw new TokenException(
+                TokenException.Reason.DENIED,
+                "no role with the permission kvasir:ViewConsole trusts the subject '"
+                        + subject
+                        + "'");
+    }
+
+    private static String sessionName(Map<String, List<String>> claims) {
+        return Stream.of("email", "preferred_username", "sub")
+                .flatMap(claim -> claims.getOrDefault(claim, List.of()).stream())
+                .map(name -> name.replaceAll("[^\\w+=,.@-]", "-"))
+                .map(name -> name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)))
+                .filter(name -> name.length() > 1)
+                .findFirst()
+                .orElse("console");
+    }
+
+    boolean hasSession(Page.Request request) {
+        return read(request, SESSION_COOKIE).isPresent();
+    }
+
+    Session session(Page.Request request, Instant now) {
+        return read(request, SESSION_COOKIE)
+                .flatMap(SessionCredentials::decode)
+                .map(credentials -> sessions.authenticate(credentials, now))
+                .orElseThrow(() ->
+                        new TokenException(
+                                TokenException.Reason.INVALID, "the session cookie is invalid"));
+    }
+
+    Page enter(Session session) {
+        return redirect("/console/", cookie(SESSION_COOKIE, session.credentials().encoded()));
+    }
+
+    /// Deletes the session cookie.
+    Page leave() {
+        return redirect("/console/", cookie(SESSION_COOKIE, "") + "; Max-Age=0");
+    }
+
+    private static Page redirect(String location, String cookie) {
+        return new Page(
+                303,
+                "text/plain",
+                Bytes.EMPTY,
+                Map.of("Location", location, "Set-Cookie", cookie, "Cache-Control", "no-store"));
+    }
+
+    /// `Strict` would withhold the cookie when the issuer sends the browser back.
+    private String cookie(String name, String value) {
+        return prefix(name)
+                + value
+                + "; Path=/; HttpOnly; SameSite=Lax"
+                + (isHttps() ? "; Secure" : "");
+    }
+
+    private Optional<String> read(Page.Request request, String name) {
+        String prefix = prefix(name);
+        return Stream.of(request.header("cookie").split(";"))
+                .map(String::strip)
+                .filter(pair -> pair.startsWith(prefix))
+                .map(pair -> pair.substring(prefix.length()))
+                .findFirst();
+    }
+
+    /// Browsers let no other host of the domain set a `__Host-` cookie.
+    private String prefix(String name) {
+        return (isHttps() ? "__Host-" : "") + name + "=";
+    }
+
+    private boolean isHttps() {
+        return flow.redirectUrl().getScheme().equals("https");
+    }
+}

@@ -1,0 +1,212 @@
+package io.kvasir.control.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvasir.access.user.User;
+import io.kvasir.runtime.http.Page;
+import io.kvasir.testkit.TestIssuer;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Each request goes to a new control plane, so the logins can depend on no server's memory.
+class SingleSignOnTest {
+    private static final String ADA =
+            "'sub':'ada','aud':'console','email':'ada@example.com','nonce':'NONCE'";
+
+    @TempDir Path directory;
+    @AutoClose private TestIssuer issuer;
+    private final Map<String, String> cookies = new HashMap<>();
+    private final Map<String, String> headers = new HashMap<>(Map.of("accept", "text/html"));
+    private Instant now = Instant.parse("2030-06-15T12:00:00Z");
+    private String users;
+    private Map<String, List<String>> sent;
+
+    @BeforeEach
+    void start() throws IOException {
+        issuer = new TestIssuer();
+        users =
+                """
+                {"users": {"ops": {"keys": [{"id": "ops", "secret": "0123456789abcdef"}], "policies": {"p": %2$s}},
+                           "app": {"keys": [{"id": "app", "secret": "0123456789abcdef"}]}},
+                 "sessionKeys": "0123456789abcdef0123456789abcdef",
+                 "issuers": {"staff": {"url": "%1$s"}},
+                 "console": {"issuer": "staff", "clientId": "console", "clientSecret": "s", "url": "https://console.example"},
+                 "roles": {
+                   "nothing": {"issuer": "staff", "audience": "console", "subject": "*"},
+                   "pods": {"issuer": "staff", "audience": "api", "subject": "*", "policies": {"p": %2$s}},
+                   "admin": {"issuer": "staff", "audience": "console", "subject": "ada", "policies": {"p": %2$s}}}}
+                """
+                        .formatted(issuer.url(), User.ADMIN_POLICY);
+    }
+
+    private Page get(String target) throws IOException {
+        Page.Source console =
+                new Page.Source() {
+                    @Override
+                    public Optional<Page> get(String path, Map<String, List<String>> query) {
+                        return Optional.empty();
+                    }
+
+                    @Override
+                    public Optional<Page> get(Page.Request request) {
+                        return Optional.of(Page.text(200, request.login().orElseThrow().user()));
+                    }
+                };
+        QueryStringDecoder url = new QueryStringDecoder(target);
+        headers.put("cookie", String.join("; ", cookies.values()));
+        var request =
+                new Page.Request(
+                        url.path(),
+                        url.parameters(),
+                        headers,
+                        Optional.empty(),
+                        InetAddress.ofLiteral("192.0.2.1"),
+                        true,
+                        Optional.empty());
+        try (var login =
+                ConsoleLogin.open(
+                        console,
+                        Files.writeString(directory.resolve("users"), users),
+                        Optional.of(directory.resolve("audit")),
+                        Clock.fixed(now, ZoneOffset.UTC),
+                        new SimpleMeterRegistry())) {
+            Page page = login.get(request).orElse(Page.text(404, ""));
+            String cookie = page.headers().get("Set-Cookie");
+            if (cookie != null) {
+                assertThat(cookie)
+                        .startsWith("__Host-")
+                        .contains("; HttpOnly", "; Secure", "; SameSite=Lax");
+                cookies.put(
+                        cookie.split("=", 2)[0],
+                        cookie.endsWith("Max-Age=0") ? "" : cookie.split(";", 2)[0]);
+            }
+            return page;
+        }
+    }
+
+    /// Returns the callback to which the issuer would send the browser.
+    private String authorize(String claims) throws IOException {
+        sent = new QueryStringDecoder(get("/console/sso").headers().get("Location")).parameters();
+        String token = issuer.token(now, claims.replace("NONCE", sent.get("nonce").getFirst()));
+        issuer.serve(TestIssuer.TOKEN, "{'id_token':'" + token + "'}");
+        return "/console/callback?code=c&state=" + sent.get("state").getFirst();
+    }
+
+    private static void shows(Page page, int status, String... texts) {
+        assertThat(new String(page.body().array(), UTF_8)).contains(texts);
+        assertThat(page.status()).isEqualTo(status);
+    }
+
+    private void useKey(String id) {
+        byte[] pair = (id + ":0123456789abcdef").getBytes(UTF_8);
+        headers.put("authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
+    }
+
+    @Test
+    void logsInWithPkceAndOutAgain() throws Exception {
+        shows(get("/console/"), 403, "https://console.example/console/sso", "/console/login?key");
+        assertThat(get(authorize(ADA)).headers()).containsEntry("Location", "/console/");
+        shows(get("/console/"), 200, "admin/ada@example.com");
+
+        String redeemed =
+                issuer.requests().stream()
+                        .filter(each -> each.startsWith("POST"))
+                        .findAny()
+                        .orElseThrow();
+        byte[] verifier = redeemed.split("code_verifier=", 2)[1].getBytes(UTF_8);
+        byte[] hash = MessageDigest.getInstance("SHA-256").digest(verifier);
+        assertThat(sent.get("code_challenge"))
+                .containsExactly(Base64.getUrlEncoder().withoutPadding().encodeToString(hash));
+        assertThat(directory.resolve("audit")).content().contains("\"user\":\"ada\"", "role/admin");
+
+        get("/console/logout");
+        shows(get("/console/"), 403, "Not logged in");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            delimiter = '|',
+            textBlock =
+                    """
+                    'sub':'<b>','aud':['console','api'],'nonce':'NONCE'       | trusts the subject &#39;&lt;b&gt;
+                    'sub':'ada','aud':'api','nonce':'NONCE'                   | another client
+                    'sub':'ada','aud':'console','azp':'api','nonce':'NONCE'   | another client
+                    'sub':'ada','aud':'console','nonce':'earlier'             | another client or login
+                    """)
+    void deniedLoginGetsAPageAndNoSession(String claims, String text) throws IOException {
+        shows(get(authorize(claims)), 403, "<html", text);
+        shows(get("/console/"), 403, "Not logged in");
+    }
+
+    @Test
+    void callbackNeedsTheBrowserThatStartedAndAValidCode() throws IOException {
+        String earlier = authorize(ADA);
+        String callback = authorize(ADA);
+        shows(get(earlier), 403, "not started in this browser");
+        shows(
+                get(callback.replace("code=c", "error=access_denied")),
+                403,
+                "Access denied",
+                "access_denied");
+        issuer.serve(TestIssuer.TOKEN, "{'error':'invalid_grant'}");
+        shows(get(callback), 403, "invalid_grant");
+        cookies.clear();
+        shows(get(callback), 403, "not started in this browser");
+        issuer.serve(TestIssuer.DISCOVERY, "{}");
+        shows(get("/console/sso"), 503, "unavailable");
+    }
+
+    @Test
+    void revokedOrExpiredSessionGetsAPageOrACode() throws IOException {
+        get(authorize(ADA));
+        now = now.plusSeconds(3600);
+        shows(get("/console/"), 403, "<html", "the session expired");
+        get(authorize(ADA));
+        users = users.replace("\"admin\"", "\"other\"");
+        shows(get("/console/"), 403, "<html", "the session was revoked");
+        headers.remove("accept");
+        shows(get("/console/api/cluster"), 403, "\"code\":\"UNAUTHENTICATED\"");
+    }
+
+    @Test
+    void accessKeyReplacesASession() throws IOException {
+        get(authorize(ADA));
+        assertThat(get("/console/login?key").headers()).containsKey("WWW-Authenticate");
+        useKey("ops");
+        get("/console/login?key");
+        shows(get("/console/"), 200, "ops");
+    }
+
+    @Test
+    void deniedKeyGetsAPageAndANewPromptWithoutSingleSignOn() throws IOException {
+        users = users.replaceFirst("\"console\": .*", "");
+        shows(get("/console/sso"), 404, "");
+        useKey("app");
+        shows(get("/console/"), 403, "Access denied", "kvasir:ViewConsole", "/console/login?key");
+        assertThat(get("/console/login?key").headers()).containsKey("WWW-Authenticate");
+        useKey("removed");
+        headers.remove("accept");
+        shows(get("/console/api/cluster"), 401, "\"code\":\"UNAUTHENTICATED\"");
+    }
+}
