@@ -34,6 +34,8 @@ tls:
 users:
   # A secret whose key `users.json` is the users file. Without it, every caller may do everything.
   secret: ""
+  # Lets routers read the API server's signing keys, for roles that trust service accounts: mounts `token` and `ca.crt` in /run/kvasir/users.
+  kubernetesIssuer: false
   # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: the user of `helm test` and of commands in a router's pod.
   commandSecret: ""
 

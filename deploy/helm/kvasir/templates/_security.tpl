@@ -90,6 +90,10 @@ directories, because Kubernetes does not update a `subPath`.
     defaultMode: 0440
     sources:
       - secret: {name: {{ quote . }}, items: [{key: users.json, path: users.json}]}
+    {{- if and (eq $part.part "router") $part.root.Values.users.kubernetesIssuer }}
+      - serviceAccountToken: {path: token}
+      - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
+    {{- end }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -56,7 +56,7 @@ final class Kubernetes implements AutoCloseable {
                 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none --cert-dir=pki
                 --tls-cert-file="$3" --tls-private-key-file="$4" --token-auth-file=tokens
                 --service-account-key-file="$3" --service-account-signing-key-file="$4"
-                --service-account-issuer=test --service-cluster-ip-range=10.0.0.0/24
+                --service-account-issuer=https://127.0.0.1:$2 --service-cluster-ip-range=10.0.0.0/24
                 --disable-admission-plugins=ServiceAccount
                 """,
                 etcd,
