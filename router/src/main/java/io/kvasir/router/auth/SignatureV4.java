@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class SignatureV4 {
     private static final String ALGORITHM = "AWS4-HMAC-SHA256";
     private static final String TERMINATOR = "aws4_request";
+    private static final String TARGET = "x-amz-target";
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(15);
     private static final Duration EXPIRES_MAX = Duration.ofDays(7);
 
@@ -87,6 +88,12 @@ final class SignatureV4 {
                     Reason.INVALID_SIGNATURE,
                     "'Host' must be a 'SignedHeader' in the AWS Authorization.");
         }
+        // The header selects the operation, and many operations accept the same body.
+        if (request.header(TARGET) != null && !names.contains(TARGET)) {
+            return rejected(
+                    Reason.INVALID_SIGNATURE,
+                    "'X-Amz-Target' must be a 'SignedHeader' in the AWS Authorization.");
+        }
         if (!signed.algorithm().equals(ALGORITHM)) {
             return rejected(
                     Reason.INCOMPLETE_SIGNATURE,
@@ -111,7 +118,10 @@ final class SignatureV4 {
                                         + signed.expiresSeconds()
                                         + "'."));
             }
-            valid = seconds == 0 ? CLOCK_SKEW_MAX : Duration.ofSeconds(seconds);
+            // X-Amz-Expires can only shorten the time in which a leaked request can be replayed.
+            if (seconds > 0 && seconds < valid.toSeconds()) {
+                valid = Duration.ofSeconds(seconds);
+            }
         }
         if (date.isBefore(now.minus(valid))) {
             return Optional.of(

@@ -19,6 +19,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
@@ -53,14 +55,15 @@ class AuthenticatorTest {
                 .isEqualTo(new Authenticated("AKID"));
     }
 
-    @Test
-    void acceptsPresignedRequestUntilItExpires() {
+    @ParameterizedTest
+    @CsvSource({"60, 60", "3600, 900", "604800, 900"})
+    void acceptsPresignedRequestUntilItExpiresButAtMostFifteenMinutes(int expires, int valid) {
         HttpRequest request =
-                signed("AKID", "secret", "http://localhost:8000/", Duration.ofMinutes(60));
+                signed("AKID", "secret", "http://localhost:8000/", Duration.ofSeconds(expires));
 
-        assertThat(verifyingAt(SIGNED_AT.plusSeconds(3599)).authenticate(request))
+        assertThat(verifyingAt(SIGNED_AT.plusSeconds(valid)).authenticate(request))
                 .isEqualTo(new Authenticated("AKID"));
-        assertThat(verifyingAt(SIGNED_AT.plusSeconds(3601)).authenticate(request))
+        assertThat(verifyingAt(SIGNED_AT.plusSeconds(valid + 1)).authenticate(request))
                 .isInstanceOfSatisfying(
                         Rejected.class,
                         rejected ->
@@ -133,6 +136,18 @@ class AuthenticatorTest {
                 .isInstanceOfSatisfying(
                         Rejected.class,
                         rejected -> assertThat(rejected.message()).startsWith("'Host' must be"));
+    }
+
+    @Test
+    void requiresSignedTarget() {
+        var headers = new LinkedHashMap<>(wronglySigned("host;x-amz-date").headers());
+        headers.put("x-amz-target", "DynamoDB_20120810.DeleteTable");
+
+        assertThat(VERIFYING.authenticate(plain(headers)))
+                .isEqualTo(
+                        new Rejected(
+                                Reason.INVALID_SIGNATURE,
+                                "'X-Amz-Target' must be a 'SignedHeader' in the AWS Authorization."));
     }
 
     private static HttpRequest wronglySigned(String headers) {
