@@ -5,12 +5,16 @@ import io.kvasir.model.table.SystemTableNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A pattern for ARNs. Its six fields match separately, so that a wildcard for the region cannot
 /// extend into a name that the caller chooses.
 final class ArnPattern {
     static final String SYSTEM_TABLES = "table/" + SystemTableNames.PREFIX;
 
+    private static final Pattern TABLE = Pattern.compile("table/([\\w.-]+)(/.*)?");
     private static final int FIELDS = 6;
     private static final int SERVICE = 2;
     private static final int REGION = 3;
@@ -55,6 +59,16 @@ final class ArnPattern {
             matches = fields.get(i).matches(arn.get(i), false, context);
         }
         return matches;
+    }
+
+    Stream<KeyName> variables() {
+        return fields.stream().flatMap(field -> field.keys().stream());
+    }
+
+    /// Whether this spells out the name of a table other than the given one.
+    boolean namesOtherTable(String table) {
+        Matcher named = TABLE.matcher(sources.getLast());
+        return named.matches() && !named.group(1).equals(table);
     }
 
     boolean namesSystemTable() {

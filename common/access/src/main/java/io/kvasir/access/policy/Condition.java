@@ -2,13 +2,16 @@ package io.kvasir.access.policy;
 
 import io.kvasir.access.syntax.AddressRange;
 import io.kvasir.model.error.InvalidArgumentException;
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
@@ -22,7 +25,8 @@ final class Condition {
             Pattern.compile(
                     "Null|(?<set>ForAllValues:|ForAnyValue:)?"
                             + "(?<test>String(Not)?(Equals|EqualsIgnoreCase|Like)|Arn(Not)?(Equals|Like)"
-                            + "|Date((Not)?Equals|(Less|Greater)Than(Equals)?)|(Not)?IpAddress|Bool)"
+                            + "|(Date|Numeric)((Not)?Equals|(Less|Greater)Than(Equals)?)"
+                            + "|(Not)?IpAddress|Bool|BinaryEquals)"
                             + "(IfExists)?");
 
     private final String operator;
@@ -30,6 +34,8 @@ final class Condition {
     private final @Nullable String setOperator;
     private final boolean isNegated;
     private final boolean matchesEverything;
+    private final List<String> values;
+    private final List<KeyName> keys = new ArrayList<>();
     private final Set<ConditionKey> inputs = EnumSet.noneOf(ConditionKey.class);
     private final List<BiPredicate<String, Context>> alternatives = new ArrayList<>();
 
@@ -39,7 +45,7 @@ final class Condition {
             throw new InvalidArgumentException(
                     "unsupported condition operator '"
                             + operator
-                            + "'; supported are the String, Arn, Date, IpAddress, Bool and Null operators");
+                            + "'; supported are the String, Arn, Numeric, Date, Binary, IpAddress, Bool and Null operators");
         }
         String test = operator.equals("Null") ? operator : parts.group("test").replace("Not", "");
         this.operator = operator;
@@ -50,16 +56,33 @@ final class Condition {
         if (!fits(test, name.key().type())) {
             throw new InvalidArgumentException(operator + " does not fit the type of " + key);
         }
-        inputs.add(name.key());
-        for (String value : values) {
-            alternatives.add(comparison(test, value));
+        this.values = List.copyOf(values);
+        keys.add(name);
+        // An unknown key has no value to compare.
+        if (name.key() != ConditionKey.OTHER || test.equals("Null")) {
+            values.forEach(value -> alternatives.add(comparison(test, value)));
         }
+        keys.forEach(each -> inputs.add(each.key()));
+    }
+
+    /// The tested key, and the variables in its values.
+    List<KeyName> keys() {
+        return keys;
+    }
+
+    /// The values that the caller's ARN or account is compared with.
+    List<String> principals() {
+        return name.key() == ConditionKey.PRINCIPAL_ARN
+                        || name.key() == ConditionKey.PRINCIPAL_ACCOUNT
+                ? values
+                : List.of();
     }
 
     private static boolean fits(String test, ConditionKey.Type type) {
         return test.equals("Null")
                 || switch (type) {
-                    case STRING, STRINGS -> test.startsWith("String") || test.startsWith("Arn");
+                    case ANY -> true;
+                    case STRING, STRINGS -> !test.startsWith("Date") && !test.equals("IpAddress");
                     case BOOLEAN -> test.equals("Bool") || test.startsWith("String");
                     case ADDRESS -> test.equals("IpAddress");
                     case DATE -> test.startsWith("Date");
@@ -70,22 +93,31 @@ final class Condition {
         if (test.startsWith("String")) {
             Template template =
                     new Template(value, test.endsWith("Like") ? Glob::of : Glob::literal);
-            inputs.addAll(template.keys());
+            keys.addAll(template.keys());
             boolean ignoresCase = test.endsWith("IgnoreCase");
             return (actual, context) -> template.matches(actual, ignoresCase, context);
         }
         if (test.startsWith("Arn")) {
             ArnPattern pattern = new ArnPattern(value);
+            pattern.variables().forEach(keys::add);
             return (actual, context) -> pattern.matches(ArnPattern.split(actual), context);
         }
         if (test.startsWith("Date")) {
             Instant limit = date(value);
-            return (actual, _) -> {
-                int order = Instant.parse(actual).compareTo(limit);
-                return order == 0
-                        ? test.endsWith("Equals")
-                        : test.contains(order < 0 ? "Less" : "Greater");
-            };
+            return (actual, _) -> admits(test, Instant.parse(actual).compareTo(limit));
+        }
+        if (test.startsWith("Numeric")) {
+            BigDecimal limit =
+                    number(value)
+                            .orElseThrow(() ->
+                                    new InvalidArgumentException(
+                                            test + " value '" + value + "' must be a number"));
+            return (actual, _) ->
+                    number(actual).filter(each -> admits(test, each.compareTo(limit))).isPresent();
+        }
+        if (test.equals("BinaryEquals")) {
+            String expected = canonicalBase64(value);
+            return (actual, _) -> actual.equals(expected);
         }
         if (test.equals("IpAddress")) {
             AddressRange range = AddressRange.parse(value);
@@ -96,6 +128,26 @@ final class Condition {
                     test + " value '" + value + "' must be true or false");
         }
         return (actual, _) -> actual.equalsIgnoreCase(value);
+    }
+
+    private static boolean admits(String test, int order) {
+        return order == 0 ? test.endsWith("Equals") : test.contains(order < 0 ? "Less" : "Greater");
+    }
+
+    private static Optional<BigDecimal> number(String text) {
+        try {
+            return Optional.of(new BigDecimal(text));
+        } catch (NumberFormatException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static String canonicalBase64(String text) {
+        try {
+            return Base64.getEncoder().encodeToString(Base64.getDecoder().decode(text));
+        } catch (IllegalArgumentException _) {
+            throw new InvalidArgumentException("BinaryEquals value '" + text + "' must be Base64");
+        }
     }
 
     private static Instant date(String text) {
@@ -116,9 +168,9 @@ final class Condition {
         if (!Collections.disjoint(inputs, context.request().unknown)) {
             return allows;
         }
-        List<String> values = context.values(name);
+        List<String> actual = context.values(name);
         boolean hasEvery = context.request().every.contains(name.key());
-        boolean isAbsent = values.isEmpty() && !hasEvery;
+        boolean isAbsent = actual.isEmpty() && !hasEvery;
         if (operator.equals("Null")) {
             return accepts(Boolean.toString(isAbsent), context);
         }
@@ -132,7 +184,7 @@ final class Condition {
         }
         // Several values without a set operator get the stricter reading.
         boolean needsAll = setOperator == null ? allows : setOperator.equals(FOR_ALL);
-        for (String value : values) {
+        for (String value : actual) {
             if (accepts(value, context) != needsAll) {
                 return !needsAll;
             }

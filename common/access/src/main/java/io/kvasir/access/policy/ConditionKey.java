@@ -1,8 +1,6 @@
 package io.kvasir.access.policy;
 
 import io.kvasir.model.error.InvalidArgumentException;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The condition keys that policies can use. The name of a tag key is followed by that of a tag.
 public enum ConditionKey {
@@ -26,14 +24,19 @@ public enum ConditionKey {
     REQUESTED_REGION("aws:RequestedRegion", Type.STRING),
     CURRENT_TIME("aws:CurrentTime", Type.DATE),
     VIA_AWS_SERVICE("aws:ViaAWSService", Type.BOOLEAN),
-    PRINCIPAL_IS_AWS_SERVICE("aws:PrincipalIsAWSService", Type.BOOLEAN);
+    PRINCIPAL_IS_AWS_SERVICE("aws:PrincipalIsAWSService", Type.BOOLEAN),
+    /// Any key that Kvasir does not know, and that is therefore absent from every request.
+    OTHER("", Type.ANY);
+
+    private static final String LEADING_KEYS_ALIAS = "dynamodb:FirstPartitionKeyValues";
 
     enum Type {
         STRING,
         STRINGS,
         BOOLEAN,
         ADDRESS,
-        DATE
+        DATE,
+        ANY
     }
 
     private final String iamName;
@@ -46,8 +49,14 @@ public enum ConditionKey {
 
     /// Looks a key up, ignoring case.
     ///
-    /// @throws InvalidArgumentException if it is not supported
+    /// @throws InvalidArgumentException if it is malformed
     public static ConditionKey named(String name) {
+        if (name.indexOf(':') < 1) {
+            throw new InvalidArgumentException("condition key '" + name + "' must be SERVICE:NAME");
+        }
+        if (name.equalsIgnoreCase(LEADING_KEYS_ALIAS)) {
+            return LEADING_KEYS;
+        }
         for (ConditionKey key : values()) {
             int length = key.iamName.length();
             if (name.regionMatches(true, 0, key.iamName, 0, length)
@@ -55,13 +64,7 @@ public enum ConditionKey {
                 return key;
             }
         }
-        throw new InvalidArgumentException(
-                "unsupported condition key '"
-                        + name
-                        + "'; supported: "
-                        + Stream.of(values())
-                                .map(ConditionKey::iamName)
-                                .collect(Collectors.joining(", ")));
+        return OTHER;
     }
 
     public String iamName() {

@@ -22,6 +22,7 @@ record Context(Identity identity, AccessRequest request, List<String> resource) 
                     SECURE_TRANSPORT,
                     TAG_KEYS ->
                     request.values.getOrDefault(name.key(), List.of());
+            case OTHER -> List.of();
             case REQUEST_TAG -> tag(request.requestTags, name);
             case RESOURCE_TAG -> tag(request.resourceTags, name);
             case PRINCIPAL_TAG -> tag(identity.tags(), name);

@@ -2,10 +2,12 @@ package io.kvasir.access.policy;
 
 /// A condition key as a policy names it.
 ///
-/// @param tag empty unless the key refers to a tag
+/// @param tag the name of a tag, or the whole name of an unknown key; otherwise empty
 record KeyName(ConditionKey key, String tag) {
     static KeyName parse(String name) {
         ConditionKey key = ConditionKey.named(name);
-        return new KeyName(key, name.substring(key.iamName().length()));
+        return new KeyName(
+                key,
+                key == ConditionKey.LEADING_KEYS ? "" : name.substring(key.iamName().length()));
     }
 }

@@ -3,10 +3,12 @@ package io.kvasir.access.policy;
 import io.kvasir.access.syntax.StrictJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// A parsed IAM policy. Immutable.
 public final class Policy {
-    public static final int CHARS_MAX = 64 * 1024;
+    public static final int CHARS_MAX = 1 << 20;
 
     private final String name;
     private final String label;
@@ -37,14 +39,25 @@ public final class Policy {
         return name;
     }
 
-    /// Describes the resources that never match, because they are in another region or account.
+    /// Describes the condition keys that no request has, whatever the cluster's settings.
+    public List<String> warnings() {
+        return warnings(PolicyWarnings::unknownKeys);
+    }
+
+    /// Also describes the resources and principals that are in another region or account.
     public List<String> warnings(Account account) {
+        return warnings(statement -> PolicyWarnings.inAccount(statement, account));
+    }
+
+    /// Also describes the resources that are not the table to which this policy is attached.
+    public List<String> warnings(Account account, String table) {
+        return warnings(statement -> PolicyWarnings.onTable(statement, account, table));
+    }
+
+    private List<String> warnings(Function<Statement, Stream<String>> check) {
         return statements.stream()
-                .flatMap(statement -> statement.resources().stream())
-                .filter(resource -> resource.isOutside(account))
-                .map(resource ->
-                        "%s: %s matches nothing in region %s and account %s"
-                                .formatted(label, resource, account.region(), account.id()))
+                .flatMap(check)
+                .map(text -> label + ": " + text)
                 .distinct()
                 .toList();
     }

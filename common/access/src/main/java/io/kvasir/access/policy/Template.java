@@ -54,8 +54,8 @@ final class Template {
         return key;
     }
 
-    List<ConditionKey> keys() {
-        return variables.stream().map(variable -> variable.key().key()).toList();
+    List<KeyName> keys() {
+        return variables.stream().map(Variable::key).toList();
     }
 
     boolean matches(String text, boolean ignoresCase, Context context) {

@@ -74,13 +74,11 @@ public final class StrictJson {
         return node.isArray() ? node.valueStream().toList() : List.of(node);
     }
 
-    /// Like [#oneOrMore], for strings. Booleans and integers need no quotes.
+    /// Like [#oneOrMore], for strings. Booleans and numbers need no quotes.
     public static List<String> texts(JsonNode node, String field) {
         return oneOrMore(node, field).stream()
                 .map(each ->
-                        each.isBoolean() || each.isIntegralNumber()
-                                ? each.asText()
-                                : text(each, field))
+                        each.isBoolean() || each.isNumber() ? each.asText() : text(each, field))
                 .toList();
     }
 

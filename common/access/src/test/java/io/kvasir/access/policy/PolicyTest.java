@@ -42,6 +42,14 @@ class PolicyTest {
                     ForAnyValue:StringEquals    | a                           | ALL | false | true
                     ForAllValues:StringLike     | *                           | ALL | true  | true
                     StringEquals                | a                           | ?   | true  | false
+                    NumericEquals               | 7.0                         | 7   | true  | true
+                    NumericNotEquals            | 7                           | 7   | false | false
+                    NumericLessThan             | 10                          | 9   | true  | true
+                    NumericGreaterThanEquals    | 10                          | 9   | false | false
+                    NumericLessThan             | 10                          | a   | false | false
+                    NumericLessThan             | 10                          | ALL | false | true
+                    BinaryEquals                | YWJj                        | YWJj | true  | true
+                    BinaryEquals                | YWJj                        | YWJk | false | false
                     StringLike                  | ${aws:PrincipalTag/star}    | a   | false | false
                     StringLike                  | a${*}                       | a*  | true  | true
                     StringLike                  | a${*}                       | ab  | false | false
@@ -88,14 +96,13 @@ class PolicyTest {
                     Condition      | NotAction                | exactly one of
                     Condition      | Principal                | must not have a Principal
                     Condition      | NotPrincipal             | 'NotPrincipal'
-                    IpAddress      | NumericEquals            | operator 'NumericEquals'
+                    IpAddress      | IpEquals                 | operator 'IpEquals'
                     IpAddress      | StringEquals             | does not fit
-                    SourceIp       | SourceVpc                | key 'aws:SourceVpc'
+                    aws:SourceIp   | SourceIp                 | must be SERVICE:NAME
                     /24            | /33                      | must be an IP address
                     192.0.2.0/24   | 192                      | must be an IP address
                     "192.0.2.0/24" | []                       | at least one value
                     arn:aws:       | aws:                     | must be * or an ARN
-                    aws:username   | graph.facebook.com:id    | key 'graph.facebook.com:id'
                     aws:username   | dynamodb:Attributes      | cannot be a variable
                     username}      | username                 | must be ${KEY}
                     2012           | 2008                     | requires Version 2012-10-17
@@ -203,5 +210,70 @@ class PolicyTest {
         return random.ints(random.nextInt(7), 0, letters.length)
                 .mapToObj(i -> letters[i])
                 .collect(Collectors.joining());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "StringEquals, aws:SourceVpc, vpc-1, false",
+        "StringNotEquals, aws:SourceVpc, vpc-1, true",
+        "BoolIfExists, aws:MultiFactorAuthPresent, false, true",
+        "NumericGreaterThan, aws:MultiFactorAuthAge, 60, false",
+        "ArnLike, kms:EncryptionContext:table, name, false",
+        "ForAllValues:StringEquals, dynamodb:LeadingKey, a, true",
+        "Null, s3:x-amz-acl, true, true",
+        "StringEquals, aws:username, ${graph.facebook.com:id}, false"
+    })
+    void unknownKeyIsAbsentAndCausesAWarning(
+            String operator, String key, String value, boolean holds) {
+        String condition = "'%s': {'%s': '%s'}".formatted(operator, key, value);
+        Identity denied = ann(allow("*", "*"), deny("*", "T", condition));
+
+        expect(ann(allow("*", "T", condition)), (holds ? "+" : "-") + "Scan T");
+        expect(denied, (holds ? "-" : "+") + "Scan T");
+        assertThat(denied.policies().getFirst().warnings())
+                .singleElement()
+                .asString()
+                .contains("statement 2 (Deny)", key.equals("aws:username") ? "facebook" : key);
+    }
+
+    @Test
+    void firstPartitionKeyValuesAreTheLeadingKeys() {
+        expect(
+                ann(
+                        allow(
+                                "*",
+                                "T",
+                                "'ForAllValues:StringEquals': {'dynamodb:FirstPartitionKeyValues': 'a'}")),
+                "+Query T LeadingKeys=a",
+                "-Query T LeadingKeys=b");
+    }
+
+    @Test
+    void loadsPoliciesAsLongAsTheLongestManagedOnes() {
+        String others =
+                "'Effect': 'Allow', 'Resource': '*', 'Action': [%s'ec2:Get*']"
+                        .formatted("'ec2:DescribeInstances', ".repeat(8_000));
+
+        expect(ann(others, allow("Scan", "T")), "+Scan T", "-Query T");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "*, arn:aws:dynamodb:us-east-1:111122223333:table/T, 111122223333",
+        "arn:aws:iam::111122223333:user/ann, T, matches nobody",
+        "111122223333, T, matches nobody",
+        "*, Other/index/*, matches nothing in table T",
+        "*, ${aws:userid}, aws:userid",
+        "123456789012, T T/index/* T* *,"
+    })
+    void warnsOfResourcePolicyThatCannotDeny(String principal, String resources, String warning) {
+        var warnings =
+                forPrincipal(principal, deny("*", resources))
+                        .orElseThrow()
+                        .warnings(Account.DEFAULT, "T");
+
+        assertThat(warnings)
+                .hasSize(warning == null ? 0 : 1)
+                .allMatch(text -> text.contains(warning));
     }
 }
