@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -55,10 +56,11 @@ class TracingIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String CALLER = "00f067aa0ba902b7";
     private static final String STORAGE = "kvasir.internal.v1.Storage/";
-    private static final String PUT = "{'TableName':'traced','Item':{'id':{'S':'a'}}}";
+    private static final String PUT = "{'TableName':'traced','Item':{'id':{'S':'private'}}}";
 
     private static final Closing PARTS = new Closing();
     private static final Map<String, Span> SPANS = new ConcurrentHashMap<>();
+    private static final AtomicBoolean HAS_KEY = new AtomicBoolean();
     private static HttpClient http;
     private static Router router;
 
@@ -120,6 +122,7 @@ class TracingIT {
     static void stop() {
         PARTS.close();
         assertThat(paths(traceId(1))).as("the caller did not sample these").isEmpty();
+        assertThat(HAS_KEY).as("a span contains an item's key").isFalse();
     }
 
     private static Settings settings(Map<String, String> values) {
@@ -134,6 +137,7 @@ class TracingIT {
         for (ByteString resource : field(ByteString.readFrom(exchange.getRequestBody()), 1)) {
             for (ByteString scope : field(resource, 2)) {
                 for (ByteString span : field(scope, 2)) {
+                    HAS_KEY.compareAndSet(false, span.toStringUtf8().contains("private"));
                     SPANS.put(
                             hex(span, 2),
                             new Span(

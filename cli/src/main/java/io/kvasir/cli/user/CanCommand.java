@@ -1,6 +1,5 @@
 package io.kvasir.cli.user;
 
-import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Actions;
 import io.kvasir.access.policy.ConditionKey;
@@ -13,6 +12,7 @@ import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersFile;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.router.access.OfflineCheck;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class CanCommand implements Callable<Integer> {
             names = "--with",
             paramLabel = "KEY=VALUE",
             description =
-                    "A value of a condition key, such as dynamodb:LeadingKeys=alice. Repeatable. Other request keys are absent.")
+                    "A value of a condition key, such as dynamodb:LeadingKeys=alice. Repeatable. Default: a request over TLS for any key, without options.")
     private List<String> values = new ArrayList<>();
 
     @Option(
@@ -98,7 +98,11 @@ public final class CanCommand implements Callable<Integer> {
                                         path.toString(),
                                         () -> Policy.parseResource(UsersFile.read(path))));
         Account account = new Account(region, accountId);
-        Decision decision = user.decide(request(account), ofResource);
+        String arn =
+                resource.equals("*") || resource.startsWith("arn:")
+                        ? resource
+                        : account.tableArn(resource);
+        Decision decision = check(user, account, ofResource).decide(action(), arn);
         screen.out().println(decision.message());
         decision.explanation().forEach(line -> screen.out().println("  " + line));
         Stream.concat(user.identity().policies().stream(), ofResource.stream())
@@ -107,26 +111,17 @@ public final class CanCommand implements Callable<Integer> {
         return decision.isAllowed() ? 0 : 1;
     }
 
-    private AccessRequest request(Account account) {
+    private String action() {
         List<String> actions =
                 Actions.matching(action.contains(":") ? action : "dynamodb:" + action);
         if (actions.size() != 1) {
             throw new InvalidArgumentException(
                     "action '" + action + "' must be one dynamodb: or kvasir: action");
         }
-        String arn =
-                resource.equals("*") || resource.startsWith("arn:")
-                        ? resource
-                        : account.tableArn(resource);
-        var request = AccessRequest.builder(account, actions.getFirst(), arn, Instant.now());
-        if (actions.contains("dynamodb:Scan")) {
-            request.every(ConditionKey.LEADING_KEYS);
-        }
-        addValues(request);
-        return request.build();
+        return actions.getFirst();
     }
 
-    private void addValues(AccessRequest.Builder request) {
+    private OfflineCheck check(User user, Account account, Optional<Policy> ofResource) {
         Map<ConditionKey, List<String>> byKey = new EnumMap<>(ConditionKey.class);
         Map<String, String> resourceTags = new LinkedHashMap<>();
         Map<String, String> requestTags = new LinkedHashMap<>();
@@ -136,11 +131,12 @@ public final class CanCommand implements Callable<Integer> {
                 throw new InvalidArgumentException("--with '" + value + "' must be KEY=VALUE");
             }
             ConditionKey key = ConditionKey.named(pair[0]);
-            String tag = pair[0].substring(key.iamName().length());
+            String tag = pair[0].substring(pair[0].indexOf('/') + 1);
             switch (key) {
                 case RESOURCE_TAG -> resourceTags.put(tag, pair[1]);
                 case REQUEST_TAG -> requestTags.put(tag, pair[1]);
-                case PRINCIPAL_TAG,
+                case OTHER,
+                        PRINCIPAL_TAG,
                         USERNAME,
                         PRINCIPAL_ARN,
                         PRINCIPAL_ACCOUNT,
@@ -154,7 +150,16 @@ public final class CanCommand implements Callable<Integer> {
                 default -> byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(pair[1]);
             }
         }
-        request.resourceTags(resourceTags).requestTags(requestTags);
-        byKey.forEach(request::with);
+        List<String> keys = byKey.getOrDefault(ConditionKey.LEADING_KEYS, List.of());
+        return new OfflineCheck(
+                user,
+                account,
+                Instant.now(),
+                ofResource,
+                keys,
+                request -> {
+                    request.resourceTags(resourceTags).requestTags(requestTags);
+                    byKey.forEach(request::with);
+                });
     }
 }

@@ -124,6 +124,24 @@ class UserCommandTest {
     }
 
     @Test
+    void decidesOnTheResourcesAndKeysThatTheRouterUses() throws IOException {
+        Files.writeString(
+                directory.resolve("own.json"),
+                """
+                {"Statement": {"Effect": "Allow", "Action": "*", "Resource": "arn:aws:dynamodb:*:*:table/*",
+                  "Condition": {"ForAllValues:StringEquals": {"dynamodb:LeadingKeys": "ann"}}}}
+                """);
+        run(0, "add ann --policy @/own.json");
+
+        run(0, "can ann ListTables");
+        run(0, "can ann GetItem Music --with dynamodb:LeadingKeys=ann");
+        run(1, "can ann GetItem Music");
+        run(1, "can ann ExportTableToPointInTime Music");
+        run(1, "can ann kvasir:SplitPartition Music");
+        assertThat(run(2, "can ann TransactWriteItems Music")).contains("each item");
+    }
+
+    @Test
     void rejectsAConcurrentEdit() throws IOException {
         Path lock = Files.createFile(directory.resolve("users.json.lock"));
         assertThat(run(2, "add ann")).contains("another command is editing");

@@ -20,6 +20,7 @@ import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.routing.control.TableCatalog;
 import io.kvasir.routing.map.MapCache;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -100,6 +101,11 @@ final class ControlPlaneTables implements TableAdmin {
                                         ? Optional.empty()
                                         : Optional.of(
                                                 new TableName(reply.getLastEvaluatedTable()))));
+    }
+
+    @Override
+    public Collection<Table> cached() {
+        return cache.map().tables();
     }
 
     @Override

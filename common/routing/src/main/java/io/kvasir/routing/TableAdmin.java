@@ -7,6 +7,7 @@ import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,9 @@ public interface TableAdmin {
 
     /// The table from the cached map, without a remote call; empty if it is not cached.
     Optional<Table> cached(TableName name);
+
+    /// All tables of the cached map.
+    Collection<Table> cached();
 
     /// @param lastEvaluatedTable where the next page begins; empty on the last page
     record TablePage(List<TableName> tables, Optional<TableName> lastEvaluatedTable) {}

@@ -1,6 +1,7 @@
 package io.kvasir.control.console;
 
 import io.kvasir.control.state.ClusterState;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.runtime.json.Json;
 import java.util.ArrayList;
@@ -33,8 +34,8 @@ record HeatDocument(ClusterState state, List<HeatColumn> columns) {
                     Json.object()
                             .put("first", row.first().toString())
                             .put("partitions", row.partitions())
-                            .put("start", Keys.shown(range.start()))
-                            .put("end", range.end() == null ? "" : Keys.shown(range.end()))
+                            .put("start", GlobalKey.shown(range.start()))
+                            .put("end", range.end() == null ? "" : GlobalKey.shown(range.end()))
                             .put("tables", tables.in(range, TABLES_NAMED_MAX)));
         }
         return json;

@@ -9,6 +9,7 @@ import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.placement.reason.PlanExplainer;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
@@ -93,8 +94,8 @@ record PartitionsDocument(
         return Json.object()
                 .put("id", entry.id().toString())
                 .put("epoch", entry.epoch().value())
-                .put("start", Keys.shown(range.start()))
-                .put("end", range.end() == null ? "" : Keys.shown(range.end()))
+                .put("start", GlobalKey.shown(range.start()))
+                .put("end", range.end() == null ? "" : GlobalKey.shown(range.end()))
                 .put("tables", tables.in(range, TABLES_NAMED_MAX))
                 .put("storedBytes", each.bytes())
                 .put("readUnits", each.load().readUnits())

@@ -54,7 +54,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Tests of the console's documents, byte for byte. `documents.jsonl` has one per line.
+/// Tests of the console's documents, byte for byte. `documents.jsonl` has one per line. None shows
+/// the key at which the partitions are split.
 class ConsoleJsonTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_700_000_000);
     private static final Node ALIVE = node("a");
@@ -65,7 +66,8 @@ class ConsoleJsonTest {
                     .toList();
     private static final KeyspaceId MUSIC = new KeyspaceId(0x50000000);
     private static final int INDEX = 0x60000000;
-    private static final KeyRange LEFT = new KeyRange(Bytes.EMPTY, Bytes.ofHex("58000000"));
+    private static final KeyRange LEFT =
+            new KeyRange(Bytes.EMPTY, Bytes.ofHex("580000001122334455667788616e6e0001"));
     private static final KeyRange RIGHT = new KeyRange(LEFT.end(), null);
     private static final Plan PLAN =
             new Plan(List.of(), List.of(new Rejection("p1", "b", "silent 😀")), 1, 0, 1 << 20);

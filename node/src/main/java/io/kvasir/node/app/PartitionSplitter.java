@@ -1,6 +1,7 @@
 package io.kvasir.node.app;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.assignment.Desired;
@@ -119,7 +120,7 @@ final class PartitionSplitter {
     }
 
     private CompletableFuture<Boolean> split(Replica replica, SplitCommand command, Bytes at) {
-        LOG.info("partition {}: splitting at {}", replica.partition(), at);
+        LOG.info("partition {}: splitting at {}", replica.partition(), GlobalKey.shown(at));
         List<Member> peers = replica.status().members();
         double share =
                 KeyRanges.shareBehind(

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -21,8 +20,6 @@ public final class KeyLoad {
 
     /// Above this share of ascending consecutive keys, the access pattern counts as sequential.
     private static final double RISING_MAX = 0.9;
-
-    private static final String UNSPLITTABLE = "cannot be split";
 
     private KeyLoad() {}
 
@@ -55,19 +52,12 @@ public final class KeyLoad {
         if (cut != null) {
             return SplitAdvice.at(cut);
         }
-        var hottest = Collections.max(counts.sequencedEntrySet(), Map.Entry.comparingByValue());
+        // The reason reaches callers who may not read the table, so it does not name the item.
         return SplitAdvice.none(
                 String.format(
                         Locale.ROOT,
-                        "one item takes %.0f %% of the load and " + UNSPLITTABLE + ": %s",
-                        100.0 * hottest.getValue() / keys.size(),
-                        hottest.getKey()));
-    }
-
-    /// Removes the key from a reason, for messages to clients.
-    public static String withoutKey(String reason) {
-        int at = reason.indexOf(UNSPLITTABLE);
-        return at < 0 ? reason : reason.substring(0, at + UNSPLITTABLE.length());
+                        "one item takes %.0f %% of the load and cannot be split",
+                        100.0 * Collections.max(counts.values()) / keys.size()));
     }
 
     private static @Nullable String rising(List<Bytes> keys, int distinct) {

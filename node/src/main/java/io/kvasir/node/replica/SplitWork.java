@@ -1,6 +1,7 @@
 package io.kvasir.node.replica;
 
 import io.kvasir.model.Safeguard;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
@@ -144,7 +145,7 @@ final class SplitWork {
                 "{} is split off {} at {}, in {} ms",
                 split.child(),
                 parent.partition(),
-                split.range().start(),
+                GlobalKey.shown(split.range().start()),
                 (System.nanoTime() - begun) / 1_000_000);
         return true;
     }

@@ -9,7 +9,6 @@ import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.proposer.WriteReply;
-import io.kvasir.node.replica.KeyLoad;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.ItemCodec;
@@ -155,7 +154,7 @@ final class Writes {
     private static StorageError withSplitAdvice(Replica replica, StorageError error) {
         String reason =
                 error.getThrottling().getCause() == Throttling.Cause.PARTITION_QUEUE
-                        ? KeyLoad.withoutKey(replica.load().notDivisible())
+                        ? replica.load().notDivisible()
                         : "";
         return reason.isEmpty()
                 ? error

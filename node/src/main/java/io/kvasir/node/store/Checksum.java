@@ -1,6 +1,7 @@
 package io.kvasir.node.store;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.key.GlobalKey;
 import java.util.zip.CRC32C;
 
 /// The checksum in the first four bytes of every stored value: a CRC32C over the key and the rest
@@ -38,7 +39,7 @@ public final class Checksum {
                     "the value of "
                             + value.length()
                             + " bytes under key "
-                            + key
+                            + GlobalKey.shown(key)
                             + " does not match its checksum");
         }
         return value;

@@ -35,7 +35,7 @@ class KeyLoadTest {
         List<Bytes> keys = keys(1000, () -> random.nextInt(10) == 0 ? random.nextInt(9000) : 4711);
         KeyLoad.SplitAdvice advice = KeyLoad.splitAdvice(keys);
         assertThat(advice.cut()).isEmpty();
-        assertThat(advice.reason()).contains("one item takes 9").contains(key(4711).toString());
+        assertThat(advice.reason()).contains("one item takes 9").endsWith("cannot be split");
     }
 
     @Test

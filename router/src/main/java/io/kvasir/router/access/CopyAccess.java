@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// These calls copy whole tables. Besides their own action they require that no policy denies
 /// reading the source or writing the target, so a copy cannot get round a Deny.
 public final class CopyAccess {
-    private static final List<String> READS = List.of("GetItem", "Query", "Scan");
+
     private static final List<String> WRITES = List.of("CreateTable", "PutItem");
 
     /// The source does not exist, which the call itself reports once it is authorized.
@@ -108,7 +108,7 @@ public final class CopyAccess {
 
     /// The prefix needs its own permission, because it may hold the export of any table.
     public void requireImport(String archive, String prefix, Resource target) {
-        guard.requireOnNewTable(Permission.dynamoDb("ImportTable", target).onAllData());
+        guard.requireOnNewTable(Permission.dynamoDb("ImportTable", target));
         requireWritable(target);
         guard.require(Permission.s3("GetObject", Resource.objects(archive, prefix)));
     }
@@ -125,18 +125,24 @@ public final class CopyAccess {
     }
 
     private void requireReadable(String action, Resource resource, Source source) {
-        require(Permission.dynamoDb(action, resource).onAllData(), source);
-        Stream.concat(Stream.of(action), READS.stream())
-                .forEach(read ->
-                        guard.requireNotDenied(
-                                Permission.dynamoDb(read, source.table).onAllData(),
-                                source.denying));
+        require(Permission.dynamoDb(action, resource), source);
+        sourceReads(action, source.table)
+                .forEach(read -> guard.requireNotDenied(read, source.denying));
+    }
+
+    /// The permissions on the source of a copy that must not be denied.
+    static Stream<Permission> sourceReads(String action, Resource table) {
+        return Stream.concat(Stream.of(action), ImpliedPermission.READS.stream())
+                .map(read -> Permission.dynamoDb(read, table).onAllData());
+    }
+
+    /// The permissions on the target of a copy that must not be denied.
+    static Stream<Permission> targetWrites(Resource table) {
+        return WRITES.stream().map(write -> Permission.dynamoDb(write, table).onAllData());
     }
 
     private void requireWritable(Resource target) {
-        WRITES.forEach(write ->
-                guard.requireNotDenied(
-                        Permission.dynamoDb(write, target).onAllData(), Optional.empty()));
+        targetWrites(target).forEach(write -> guard.requireNotDenied(write, Optional.empty()));
     }
 
     private void require(Permission permission, Source source) {
@@ -155,7 +161,7 @@ public final class CopyAccess {
 
     private Source pointInTime(String action, RestoreSource from) {
         Source live = live(Resource.of(new TableName(from.getTable())));
-        Permission permission = Permission.dynamoDb(action, live.table).onAllData();
+        Permission permission = Permission.dynamoDb(action, live.table);
         if (live.allowing.isPresent()) {
             // Resolving makes the table's partitions work, which a denied caller must not cause.
             guard.check(permission, live.allowing);

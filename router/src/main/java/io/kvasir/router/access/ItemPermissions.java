@@ -1,5 +1,6 @@
 package io.kvasir.router.access;
 
+import io.kvasir.access.audit.AuditEvent;
 import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.ExpressionKind;
@@ -63,7 +64,7 @@ final class ItemPermissions {
     }
 
     Permission scan(Permission permission, Scan scan) {
-        return page(permission.onAllKeys(), scan.index(), scan.page(), Set.of());
+        return page(permission, scan.index(), scan.page(), Set.of());
     }
 
     private Permission page(
@@ -119,6 +120,25 @@ final class ItemPermissions {
         String selection = selection(!options.returnItemOnConditionFailure(), false);
         return write(
                 permission.with(ConditionKey.SELECT, selection), table, List.of(key), "", options);
+    }
+
+    /// Returns the permission of a request that has only keys, and no expressions or options. Other
+    /// permissions than those on items stay as they are.
+    ///
+    /// @param keys empty for any key
+    static Permission plain(Permission permission, List<String> keys) {
+        Permission keyed = keys.isEmpty() ? permission.onAllKeys() : permission.onKeys(keys);
+        Permission write = keyed.with(ConditionKey.RETURN_VALUES, ReturnValues.NONE.name());
+        String whole = selection(false, !permission.resource().path().isEmpty());
+        return switch (permission.action().replace("dynamodb:", "")) {
+            case "GetItem", "BatchGetItem", "Query", "Scan" ->
+                    keyed.with(ConditionKey.SELECT, whole);
+            case "PartiQLSelect" ->
+                    keyed.with(ConditionKey.SELECT, whole)
+                            .with(ConditionKey.FULL_TABLE_SCAN, Boolean.toString(keys.isEmpty()));
+            case "ConditionCheckItem" -> write.with(ConditionKey.SELECT, selection(true, false));
+            default -> permission.auditKind() == AuditEvent.Kind.WRITE ? write : permission;
+        };
     }
 
     static Permission ofStatement(Statement statement, TableName name) {

@@ -12,11 +12,13 @@ import java.util.function.Consumer;
 /// An IAM action on a resource, which a request needs.
 ///
 /// @param partitionKeys those that the request names, if any
+/// @param reachesAllKeys whether the request can reach any item
 /// @param conditionKeys sets the values that policies can test
 public record Permission(
         String action,
         Resource resource,
         List<String> partitionKeys,
+        boolean reachesAllKeys,
         Consumer<AccessRequest.Builder> conditionKeys) {
     private static final Set<String> WRITES =
             Set.of(
@@ -41,15 +43,32 @@ public record Permission(
                     "Watch");
 
     public static Permission dynamoDb(String action, Resource resource) {
-        return new Permission("dynamodb:" + action, resource, List.of(), _ -> {});
+        return of("dynamodb:" + action, resource);
     }
 
     public static Permission kvasir(String action, Resource resource) {
-        return new Permission("kvasir:" + action, resource, List.of(), _ -> {});
+        return of("kvasir:" + action, resource);
     }
 
     static Permission s3(String action, Resource resource) {
-        return new Permission("s3:" + action, resource, List.of(), _ -> {});
+        return of("s3:" + action, resource);
+    }
+
+    /// Some actions reach every item, whatever the request says.
+    static Permission of(String action, Resource resource) {
+        Permission plain = new Permission(action, resource, List.of(), false, _ -> {});
+        return switch (action) {
+            case "dynamodb:Scan", "kvasir:ListHotKeys" -> plain.onAllKeys();
+            case "dynamodb:GetRecords",
+                    "dynamodb:RestoreTableFromBackup",
+                    "dynamodb:RestoreTableToPointInTime",
+                    "dynamodb:ExportTableToPointInTime",
+                    "dynamodb:ImportTable",
+                    "dynamodb:CreateTableReplica",
+                    "kvasir:Replicate" ->
+                    plain.onAllData();
+            default -> plain;
+        };
     }
 
     public Permission with(ConditionKey key, String value) {
@@ -66,7 +85,8 @@ public record Permission(
 
     /// For requests that reach any item. An absent key would satisfy `ForAllValues` instead.
     public Permission onAllKeys() {
-        return and(request -> request.every(ConditionKey.LEADING_KEYS));
+        return new Permission(action, resource, partitionKeys, true, conditionKeys)
+                .and(request -> request.every(ConditionKey.LEADING_KEYS));
     }
 
     /// For requests that return any attribute of any item, as streams do.
@@ -77,7 +97,7 @@ public record Permission(
     }
 
     Permission onKeys(List<String> keys) {
-        return new Permission(action, resource, keys, conditionKeys)
+        return new Permission(action, resource, keys, reachesAllKeys, conditionKeys)
                 .with(ConditionKey.LEADING_KEYS, keys);
     }
 
@@ -94,7 +114,8 @@ public record Permission(
     }
 
     private Permission and(Consumer<AccessRequest.Builder> more) {
-        return new Permission(action, resource, partitionKeys, conditionKeys.andThen(more));
+        return new Permission(
+                action, resource, partitionKeys, reachesAllKeys, conditionKeys.andThen(more));
     }
 
     AuditEvent.Kind auditKind() {

@@ -12,12 +12,17 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.expression.partiql.Statement;
+import io.kvasir.model.table.Index;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.Guard;
+import io.kvasir.streams.group.GroupName;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -25,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /// The authorization and audit trail of one request. A denial is audited at once, and thrown as a
@@ -138,6 +144,53 @@ public final class RequestGuard implements Guard {
     /// Decides without auditing.
     public boolean allows(Permission permission) {
         return denial(permission, cached(permission)).isEmpty();
+    }
+
+    /// Requires that the caller may move a consumer group's position, and thereby keep changes from
+    /// its other members: as a writer of the table, or of the group's items in `kvasir.groups`.
+    public void requireMemberOf(GroupName group) {
+        Permission position =
+                Permission.dynamoDb("PutItem", Resource.of(SystemTableNames.GROUPS))
+                        .onKeys(List.of(group.key()));
+        Optional<Table> groups = cached(position);
+        Resource.Resolved resource = position.resource().resolve(groups).getFirst();
+        if (allows(Permission.dynamoDb("PutItem", Resource.of(group.table())).onAllKeys())) {
+            requireNotDenied(position, groups);
+        } else {
+            denial(position, resource, resource.policy().map(control::parsed))
+                    .ifPresent(message -> {
+                        throw denied(position, message);
+                    });
+        }
+        auditAtEnd(position);
+    }
+
+    /// The keyspaces of the tables and global indexes whose keys the caller may see.
+    public IntPredicate readableKeyspaces() {
+        Map<Integer, Boolean> readable = new HashMap<>();
+        for (Table table : control.tables.cached()) {
+            Resource resource = Resource.of(table.name());
+            boolean isReadable = allows(Permission.dynamoDb("Scan", resource).onAllData());
+            readable.put(table.keyspace().value(), isReadable);
+            table.indexes().stream()
+                    .filter(Index::isGlobal)
+                    .forEach(index ->
+                            readable.put(
+                                    index.keyspace().value(),
+                                    isReadable
+                                            && allows(
+                                                    Permission.dynamoDb(
+                                                                    "Scan",
+                                                                    resource.index(
+                                                                            Optional.of(
+                                                                                    index.name())))
+                                                            .onAllData())));
+        }
+        // A boundary outlives its table.
+        boolean ofDeleted =
+                !readable.containsValue(false)
+                        && allows(Permission.dynamoDb("Scan", Resource.TABLES).onAllData());
+        return keyspace -> readable.getOrDefault(keyspace, ofDeleted);
     }
 
     /// Returns the denial of an operation that has no access rule.
@@ -271,6 +324,10 @@ public final class RequestGuard implements Guard {
 
     void grant(Permission permission, Optional<Table> table) {
         check(permission, table);
+        auditAtEnd(permission);
+    }
+
+    private void auditAtEnd(Permission permission) {
         if (control.audit.records(permission.auditKind())) {
             audited.add(new Grant(permission, account));
         }
@@ -295,6 +352,25 @@ public final class RequestGuard implements Guard {
                     denial(permission, resource, resource.policy().map(control::parsed));
             if (denial.isPresent()) {
                 return denial;
+            }
+        }
+        return user.isEmpty() ? Optional.empty() : impliedDenial(permission);
+    }
+
+    private Optional<String> impliedDenial(Permission permission) {
+        for (ImpliedPermission implied :
+                ImpliedPermission.of(
+                        permission, () -> control.tables.cached().stream().map(Table::name))) {
+            Permission other = implied.permission();
+            for (Resource.Resolved resource : other.resource().resolve(cached(other))) {
+                Optional<Policy> policy =
+                        resource.policy()
+                                .filter(_ ->
+                                        implied.need() != ImpliedPermission.Need.NOT_DENIED_TO_USER)
+                                .map(control::parsed);
+                if (decide(other, resource, policy).filter(implied::isViolatedBy).isPresent()) {
+                    return denial(other, resource, policy);
+                }
             }
         }
         return Optional.empty();

@@ -72,7 +72,7 @@ public record Resource(Optional<TableName> table, String path) {
     }
 
     String arn(Account account) {
-        return equals(ACCOUNT) || path.startsWith(OBJECTS)
+        return equals(ACCOUNT) || path.startsWith("arn:")
                 ? path
                 : account.tableArn(table.map(TableName::value).orElse("*")) + path;
     }

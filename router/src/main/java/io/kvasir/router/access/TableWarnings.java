@@ -1,11 +1,15 @@
 package io.kvasir.router.access;
 
+import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.model.table.Table;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,12 +18,12 @@ public final class TableWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(TableWarnings.class);
 
     private final boolean encryptedVolumes;
-    private final boolean hasUsers;
+    private final Optional<AccessControl> enforcing;
     private Set<String> logged = Set.of();
 
-    public TableWarnings(boolean encryptedVolumes, boolean hasUsers) {
+    public TableWarnings(boolean encryptedVolumes, Optional<AccessControl> access) {
         this.encryptedVolumes = encryptedVolumes;
-        this.hasUsers = hasUsers;
+        this.enforcing = access.filter(control -> control.principals().isPresent());
     }
 
     public List<String> of(Table table) {
@@ -32,18 +36,37 @@ public final class TableWarnings {
                             + " encrypt its files. Put all data directories on encrypted volumes,"
                             + " then set encrypted-volumes on the routers.");
         }
-        if (!hasUsers && hasPolicy(table)) {
+        if (enforcing.isEmpty() && policies(table).findAny().isPresent()) {
             warnings.add(
                     "Table "
                             + table.name()
                             + " has a resource policy, which is not enforced. Set users on the routers.");
         }
+        enforcing.ifPresent(control ->
+                policies(table)
+                        .flatMap(policy ->
+                                control
+                                        .parsed(policy)
+                                        .warnings(control.account, table.name().value())
+                                        .stream())
+                        .forEach(warning ->
+                                warnings.add(
+                                        "Table "
+                                                + table.name()
+                                                + ", "
+                                                + ErrorText.value(warning))));
         return warnings;
     }
 
-    private static boolean hasPolicy(Table table) {
-        return table.settings().resourcePolicy().isPresent()
-                || table.streams().stream().anyMatch(each -> each.resourcePolicy().isPresent());
+    /// Whether a warning reveals part of a resource policy.
+    public static boolean quotesPolicy(String warning) {
+        return warning.contains(", resource policy: ");
+    }
+
+    private static Stream<ResourcePolicy> policies(Table table) {
+        return Stream.concat(
+                table.settings().resourcePolicy().stream(),
+                table.streams().stream().flatMap(each -> each.resourcePolicy().stream()));
     }
 
     /// Logs the warnings that are new since the previous call.

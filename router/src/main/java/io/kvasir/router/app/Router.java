@@ -231,7 +231,7 @@ public final class Router implements AutoCloseable {
                                 core,
                                 shared.jobs.features().regions().tables(),
                                 dispatcher,
-                                tableWarnings(config.security(), core)),
+                                tableWarnings(shared, core)),
                         new GroupsService(
                                 new GroupService(core, shared.streams, shared.threads), dispatcher),
                         new MaintenanceService(core, dispatcher, own, shared.threads),
@@ -305,9 +305,9 @@ public final class Router implements AutoCloseable {
                 : Authenticator.accepting(clock);
     }
 
-    private static TableWarnings tableWarnings(SecurityConfig security, RoutingCore core) {
+    private static TableWarnings tableWarnings(Shared shared, RoutingCore core) {
         TableWarnings warnings =
-                new TableWarnings(security.encryptedVolumes(), security.users().isPresent());
+                new TableWarnings(shared.config.security().encryptedVolumes(), shared.access);
         var _ = core.cache().watch(map -> warnings.log(map.tables()));
         warnings.log(core.map().tables());
         return warnings;

@@ -19,18 +19,10 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.ConsoleCall;
-import io.kvasir.proto.v1.Backup;
-import io.kvasir.proto.v1.ChangeStream;
-import io.kvasir.proto.v1.CreateBackupResponse;
-import io.kvasir.proto.v1.ListBackupsResponse;
-import io.kvasir.proto.v1.ListChangedResponse;
-import io.kvasir.proto.v1.Table;
-import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Origin;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
-import io.kvasir.router.access.Resource;
 import io.kvasir.router.http.Peer;
 import io.kvasir.router.metrics.RouterMetrics;
 import java.util.List;
@@ -131,7 +123,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                         rule.check() == MethodRules.Check.NEW_TABLE
                                 ? guard::requireOnNewTable
                                 : guard::require);
-                rule.more().accept(request, guard.copies());
+                rule.more().accept(request, guard);
                 granted = guard;
                 if (rule.check() == MethodRules.Check.EACH_RESPONSE) {
                     rechecked = needed;
@@ -164,7 +156,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                 RequestGuard guard = Objects.requireNonNull(granted);
                 // A stream is audited with its first response, because it may never close.
                 guard.end(RouterMetrics.DONE);
-                super.sendMessage((R) redacted(message, guard));
+                super.sendMessage((R) Redaction.of(message, guard));
             }
         }
 
@@ -184,57 +176,6 @@ public final class AccessInterceptor implements ServerInterceptor {
             }
             super.close(status, trailers);
         }
-    }
-
-    /// Removes the resource policies that the caller may not read from a table description.
-    private static Object redacted(Object response, RequestGuard guard) {
-        return switch (response) {
-            case TableResponse described ->
-                    described.toBuilder()
-                            .setTable(withReadablePolicies(described.getTable(), guard))
-                            .build();
-            case ListChangedResponse changed when changed.hasReset() ->
-                    changed.toBuilder()
-                            .setReset(withReadablePolicies(changed.getReset(), guard))
-                            .build();
-            case Backup backup -> withReadablePolicies(backup, guard);
-            case CreateBackupResponse created ->
-                    created.toBuilder()
-                            .clearBackups()
-                            .addAllBackups(withReadablePolicies(created.getBackupsList(), guard))
-                            .build();
-            case ListBackupsResponse listed ->
-                    listed.toBuilder()
-                            .clearBackups()
-                            .addAllBackups(withReadablePolicies(listed.getBackupsList(), guard))
-                            .build();
-            default -> response;
-        };
-    }
-
-    private static List<Backup> withReadablePolicies(List<Backup> backups, RequestGuard guard) {
-        return backups.stream().map(backup -> withReadablePolicies(backup, guard)).toList();
-    }
-
-    private static Backup withReadablePolicies(Backup backup, RequestGuard guard) {
-        return backup.hasTable()
-                ? backup.toBuilder()
-                        .setTable(withReadablePolicies(backup.getTable(), guard))
-                        .build()
-                : backup;
-    }
-
-    private static Table withReadablePolicies(Table table, RequestGuard guard) {
-        Resource resource = MethodRules.table(table.getName());
-        Table.Builder shown = table.toBuilder();
-        if (table.getSettings().hasResourcePolicy()
-                && !guard.allows(Permission.dynamoDb("GetResourcePolicy", resource))) {
-            shown.getSettingsBuilder().clearResourcePolicy();
-        }
-        if (!guard.allows(Permission.dynamoDb("GetResourcePolicy", resource.streams()))) {
-            shown.getStreamsBuilderList().forEach(ChangeStream.Builder::clearResourcePolicy);
-        }
-        return shown.build();
     }
 
     /// A listener that withholds the half-close, which starts the service's method, from a denied

@@ -24,15 +24,19 @@ import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.ResourcePolicyChange;
 import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.proto.v1.SettleChangesRequest;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.Tag;
+import io.kvasir.proto.v1.TakeChangesRequest;
 import io.kvasir.proto.v1.ThroughputChange;
 import io.kvasir.proto.v1.UpdateRecoveryRequest;
 import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.router.access.CopyAccess;
 import io.kvasir.router.access.Permission;
+import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
 import io.kvasir.routing.wire.DataMethods;
+import io.kvasir.streams.group.GroupName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -60,11 +64,11 @@ final class MethodRules {
         EACH_RESPONSE
     }
 
-    /// @param more the checks of a call that copies a table, or concerns such a copy
+    /// @param more the checks that a list of permissions cannot express
     record Rule<Q>(
             Check check,
             Function<Q, List<Permission>> permissions,
-            BiConsumer<Q, CopyAccess> more) {}
+            BiConsumer<Q, RequestGuard> more) {}
 
     private final Map<String, Rule<?>> rules = new HashMap<>();
 
@@ -90,7 +94,29 @@ final class MethodRules {
 
     private <Q> void onArchives(
             MethodDescriptor<Q, ?> method, Check check, BiConsumer<Q, CopyAccess> more) {
-        rules.put(method.getFullMethodName(), new Rule<>(check, _ -> List.of(), more));
+        rules.put(
+                method.getFullMethodName(),
+                new Rule<Q>(
+                        check,
+                        _ -> List.of(),
+                        (request, guard) -> more.accept(request, guard.copies())));
+    }
+
+    private <Q> void onGroup(
+            MethodDescriptor<Q, ?> method,
+            Check check,
+            Function<Q, String> table,
+            Function<Q, String> group) {
+        rules.put(
+                method.getFullMethodName(),
+                new Rule<Q>(
+                        check,
+                        table.andThen(MethodRules::records),
+                        (request, guard) ->
+                                guard.requireMemberOf(
+                                        new GroupName(
+                                                new TableName(table.apply(request)),
+                                                group.apply(request)))));
     }
 
     private <Q> void onTable(
@@ -124,9 +150,7 @@ final class MethodRules {
                 TablesGrpc.getListHotKeysMethod(),
                 request ->
                         Permission.kvasir(
-                                        "ListHotKeys",
-                                        index(request.getTable(), request.getIndex()))
-                                .onAllKeys());
+                                "ListHotKeys", index(request.getTable(), request.getIndex())));
     }
 
     /// The router keeps a group's progress in a system table on the caller's behalf.
@@ -135,14 +159,16 @@ final class MethodRules {
                 ChangesGrpc.getWatchMethod(),
                 Check.EACH_RESPONSE,
                 request -> records(request.getTable()));
-        add(
+        onGroup(
                 GroupsGrpc.getTakeChangesMethod(),
                 Check.EACH_RESPONSE,
-                request -> records(request.getTable()));
-        add(
+                TakeChangesRequest::getTable,
+                TakeChangesRequest::getGroup);
+        onGroup(
                 GroupsGrpc.getSettleChangesMethod(),
                 Check.ONCE,
-                request -> records(request.getTable()));
+                SettleChangesRequest::getTable,
+                SettleChangesRequest::getGroup);
         once(
                 GroupsGrpc.getListGroupsMethod(),
                 request ->
@@ -215,7 +241,8 @@ final class MethodRules {
                                 List.of(
                                         Permission.dynamoDb(
                                                 "UpdateTable", table(request.getTable()))),
-                        (request, access) -> access.requireNewReplica(table(request.getTable()))));
+                        (request, guard) ->
+                                guard.copies().requireNewReplica(table(request.getTable()))));
         add(
                 RegionsGrpc.getRemoveReplicaMethod(),
                 Check.ONCE,
@@ -254,7 +281,7 @@ final class MethodRules {
 
     /// @param manages whether the other region creates, changes or deletes the local replica
     private static List<Permission> link(PeerRoute route, boolean manages) {
-        Permission replicate = Permission.kvasir("Replicate", table(route.getTable())).onAllData();
+        Permission replicate = Permission.kvasir("Replicate", table(route.getTable()));
         return manages
                 ? List.of(replicate, Permission.kvasir("ManageReplica", replicate.resource()))
                 : List.of(replicate);
@@ -295,7 +322,7 @@ final class MethodRules {
     }
 
     private static List<Permission> records(String table) {
-        return List.of(Permission.dynamoDb("GetRecords", table(table).streams()).onAllData());
+        return List.of(Permission.dynamoDb("GetRecords", table(table).streams()));
     }
 
     private static List<Permission> createTable(CreateTableRequest request) {

@@ -461,7 +461,8 @@ class SecuredRouterTest {
                     .hasMessageContaining("signature");
             open.awaitAudit("denial", "InvalidSignatureException");
         }
-        assertThat(new TableWarnings(true, true).of(TABLE)).isEmpty();
+        assertThat(new TableWarnings(true, Optional.empty()).of(TABLE))
+                .noneMatch(warning -> warning.contains("encrypt"));
     }
 
     @Test
@@ -511,7 +512,7 @@ class SecuredRouterTest {
         }
     }
 
-    private static String call(Channel channel, String name, String request) {
+    static String call(Channel channel, String name, String request) {
         return new Call(channel, method(name)).send(request).finish();
     }
 

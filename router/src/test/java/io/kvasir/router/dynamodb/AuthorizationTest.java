@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Deadline;
 import io.kvasir.access.audit.AuditLevel;
+import io.kvasir.access.policy.Account;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.access.AccessControl;
+import io.kvasir.router.access.OfflineCheck;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -20,8 +22,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -188,6 +192,56 @@ class AuthorizationTest {
 
         table.grant(row.statement("Allow") + "," + OTHER_END_OF_COPIES);
         assertThat(table.asAnn(row.operation(), row.request())).doesNotContain(DENIED);
+    }
+
+    /// Without the requests that an action and a table do not describe.
+    static Stream<Row> plain() {
+        return all().filter(row ->
+                !row.action().equals("ListTagsOfResource") && !row.request().contains("EXISTS"));
+    }
+
+    /// The offline check gets the resource as a user would type it: the table, its index or none.
+    @ParameterizedTest
+    @MethodSource("plain")
+    void offlineCheckAgreesWithTheRouter(Row row) {
+        String allowIf = "{Effect:'Allow',Action:'*',Resource:'*',Condition:{%s}}";
+        String deny = EVERYTHING + ",{Effect:'Deny',Action:'dynamodb:%s',Resource:'%s'}";
+        String typed =
+                row.resource()
+                        .replace("@S", "@T")
+                        .replaceFirst("/(stream|backup|export|import)/.*", "")
+                        .replace("@T", GuardedTable.ARN);
+        List<String> keys = keyed().anyMatch(row::equals) ? List.of("ann") : List.of();
+        for (String policy :
+                List.of(
+                        "{Effect:'Allow',Action:'*',Resource:'arn:aws:dynamodb:*:*:table/*'}",
+                        "{Effect:'Allow',Action:'*',Resource:'@T'}",
+                        "{Effect:'Allow',Action:'*',Resource:'@T/*'}",
+                        allowIf.formatted(OWN_ITEMS),
+                        allowIf.formatted(
+                                "StringEquals:{'dynamodb:ReturnConsumedCapacity':'NONE'}"),
+                        allowIf.formatted(
+                                "StringEqualsIfExists:{'dynamodb:Select':'SPECIFIC_ATTRIBUTES'}"),
+                        deny.formatted("Scan", "@T"),
+                        deny.formatted("*", "@T"),
+                        deny.formatted("CreateTable", "*"))) {
+            if (policy.contains("CreateTable") && row.operation().startsWith("Restore")) {
+                continue; // The check does not know the target.
+            }
+            table.grant(policy + "," + OTHER_END_OF_COPIES);
+            var check =
+                    new OfflineCheck(
+                            table.ann(),
+                            Account.DEFAULT,
+                            Instant.now(),
+                            Optional.empty(),
+                            keys,
+                            _ -> {});
+
+            assertThat(check.decide("dynamodb:" + row.action(), typed).isAllowed())
+                    .as(policy)
+                    .isEqualTo(!table.asAnn(row.operation(), row.request()).contains(DENIED));
+        }
     }
 
     /// A forwarded request runs without a guard. Those that are accepted find no table here.

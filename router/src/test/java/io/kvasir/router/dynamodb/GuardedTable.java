@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Principals;
@@ -78,6 +79,10 @@ final class GuardedTable implements AutoCloseable {
                                 "users:{ann:{keys:[{id:'ann-key',secret:'0123456789abcdef'}],policies:{p:{Version:'2012-10-17',Statement:["
                                         + statements
                                         + "]}}}}"));
+    }
+
+    User ann() {
+        return users.named("ann").orElseThrow();
     }
 
     /// Returns a policy document as a JSON string.

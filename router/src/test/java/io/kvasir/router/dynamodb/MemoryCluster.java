@@ -76,6 +76,7 @@ import io.kvasir.routing.session.SessionToken;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -517,6 +518,11 @@ final class MemoryCluster implements DataPlane, TableAdmin {
             return new TablePage(
                     List.copyOf(page), more ? Optional.of(page.getLast()) : Optional.empty());
         });
+    }
+
+    @Override
+    public synchronized Collection<Table> cached() {
+        return List.copyOf(tables.values());
     }
 
     @Override

@@ -20,6 +20,7 @@ public final class GlobalKey {
     static final byte ESCAPED_ZERO = (byte) 0xFF;
     static final byte END = 0x01;
     private static final int END_BYTES = 2;
+    private static final int REDACTED_BYTES = KEYSPACE_BYTES + 2;
     private static final Hasher64 HASH = Hashing.xxh3_64();
 
     private GlobalKey() {}
@@ -129,6 +130,17 @@ public final class GlobalKey {
                         .putInt(keyspace.value())
                         .putLong(hash)
                         .array());
+    }
+
+    /// Returns the part of a key or range bound that may be shown to those who cannot read the
+    /// item: its keyspace and the start of its hash. The whole hash would give away a short key.
+    public static Bytes redacted(Bytes key) {
+        return Bytes.ofOwned(Arrays.copyOf(key.array(), Math.min(key.length(), REDACTED_BYTES)));
+    }
+
+    /// Returns [#redacted] in hexadecimal, for logs, errors and the console.
+    public static String shown(Bytes key) {
+        return redacted(key) + (key.length() > REDACTED_BYTES ? "…" : "");
     }
 
     public static KeyspaceId keyspaceOf(Bytes key) {

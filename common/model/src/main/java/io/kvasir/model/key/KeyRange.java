@@ -12,7 +12,11 @@ public record KeyRange(Bytes start, @Nullable Bytes end) {
     public KeyRange {
         if (end != null && start.compareTo(end) >= 0) {
             throw new InvalidArgumentException(
-                    "A key range from " + start + " to " + end + " is empty");
+                    "A key range from "
+                            + GlobalKey.shown(start)
+                            + " to "
+                            + GlobalKey.shown(end)
+                            + " is empty");
         }
     }
 
@@ -65,6 +69,10 @@ public record KeyRange(Bytes start, @Nullable Bytes end) {
 
     @Override
     public String toString() {
-        return "[" + start + ", " + (end == null ? "∞" : end) + ")";
+        return "["
+                + GlobalKey.shown(start)
+                + ", "
+                + (end == null ? "∞" : GlobalKey.shown(end))
+                + ")";
     }
 }

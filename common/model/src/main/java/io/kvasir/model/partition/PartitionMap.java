@@ -2,6 +2,7 @@ package io.kvasir.model.partition;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,16 +30,18 @@ public final class PartitionMap {
                         "the partition map does not tile the key space: partition "
                                 + partition.id()
                                 + " begins at "
-                                + partition.range().start()
+                                + GlobalKey.shown(partition.range().start())
                                 + ", but the previous partition ends at "
-                                + (next == null ? "the end of the key space" : next));
+                                + (next == null
+                                        ? "the end of the key space"
+                                        : GlobalKey.shown(next)));
             }
             next = partition.range().end();
         }
         if (next != null) {
             throw new InvalidArgumentException(
                     "the partition map does not tile the key space: its last partition ends at "
-                            + next);
+                            + GlobalKey.shown(next));
         }
         return new PartitionMap(List.copyOf(sorted));
     }

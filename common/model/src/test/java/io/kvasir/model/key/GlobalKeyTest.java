@@ -163,4 +163,15 @@ class GlobalKeyTest {
         assertThat(KeyspaceId.ofCounter(2)).hasToString(Long.toString(1L << 30));
         assertThat(KeyspaceId.ofCounter(3)).hasToString(Long.toString(3L << 30));
     }
+
+    @Test
+    void textShowsNeitherAKeyNorItsWholeHash() {
+        Bytes key = GlobalKey.of(new KeyspaceId(0x50000000), Bytes.utf8("ann"), Bytes.utf8("1"));
+        String start = key.toHex().substring(0, 12);
+
+        assertThat(GlobalKey.shown(key)).isEqualTo(start + "…");
+        assertThat(GlobalKey.shown(Bytes.ofHex("50000000"))).isEqualTo("50000000");
+        assertThat(new KeyRange(key, key.successor()))
+                .hasToString("[%s…, %s…)".formatted(start, start));
+    }
 }

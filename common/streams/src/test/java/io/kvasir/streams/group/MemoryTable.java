@@ -22,6 +22,7 @@ import io.kvasir.streams.Shard;
 import io.kvasir.testkit.cluster.FakeCluster;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -84,6 +85,11 @@ final class MemoryTable implements TableAdmin, ChangeStreams {
     @Override
     public CompletableFuture<ChangePage> read(ReadChanges request, Caller caller) {
         return of(request.stream()).read(request, caller);
+    }
+
+    @Override
+    public Collection<Table> cached() {
+        return cached(FakeCluster.TABLE.name()).stream().toList();
     }
 
     @Override

@@ -70,7 +70,10 @@ public final class Tombstones {
         int format = reader.octet();
         if (format != FORMAT) {
             throw new CorruptionException(
-                    "the tombstone under " + key + " has the unknown format " + format);
+                    "the tombstone under "
+                            + GlobalKey.shown(key)
+                            + " has the unknown format "
+                            + format);
         }
         Stamp stamp = Stamp.read(reader);
         return new Tombstone(stamp, reader.isAtEnd() ? stamp.version() : reader.fixed64());

@@ -22,7 +22,8 @@ public record LoadCommand(Bytes key, KeyState state, OptionalLong generation) im
     public LoadCommand {
         Stamp stamp = state.stamp();
         if (GlobalKey.itemCollectionBytes(ByteBuffer.wrap(key.array())) == 0) {
-            throw new InvalidArgumentException("key " + key + " is not the global key of an item");
+            throw new InvalidArgumentException(
+                    "key " + GlobalKey.shown(key) + " is not the global key of an item");
         }
         if (state.sizeBytes() < 0 || state.sizeBytes() > Limits.ITEM_BYTES_MAX) {
             throw new InvalidArgumentException(

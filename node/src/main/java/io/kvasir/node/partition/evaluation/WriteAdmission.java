@@ -30,7 +30,10 @@ public final class WriteAdmission {
             if (!state.range().contains(key)) {
                 return Failed.of(
                         ErrorCode.WRONG_PARTITION,
-                        "partition " + state.partition() + " does not hold key " + key);
+                        "partition "
+                                + state.partition()
+                                + " does not hold key "
+                                + GlobalKey.shown(key));
             }
             Failed failed =
                     command.startsWork()

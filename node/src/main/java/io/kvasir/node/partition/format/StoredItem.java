@@ -1,6 +1,7 @@
 package io.kvasir.node.partition.format;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.CorruptionException;
 import java.nio.ByteBuffer;
@@ -56,7 +57,7 @@ public record StoredItem(long version, int sizeBytes, Bytes attributes, int orig
         int format = reader.octet();
         if (format != FORMAT) {
             throw new CorruptionException(
-                    "the item under " + key + " has the unknown format " + format);
+                    "the item under " + GlobalKey.shown(key) + " has the unknown format " + format);
         }
         reader.skip(1);
         int origin = reader.octet() << 8 | reader.octet();

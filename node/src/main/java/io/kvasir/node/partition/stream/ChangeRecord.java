@@ -113,7 +113,10 @@ public record ChangeRecord(
         int format = reader.octet();
         if (format < FIRST_FORMAT || format > LOG_FORMAT) {
             throw new CorruptionException(
-                    "the change record under " + key + " has the unknown format " + format);
+                    "the change record under "
+                            + GlobalKey.shown(key)
+                            + " has the unknown format "
+                            + format);
         }
         int count = format == FIRST_FORMAT ? Integer.MAX_VALUE : reader.varint32();
         List<Left> left = new ArrayList<>();

@@ -22,6 +22,7 @@ import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.PartitionStatus;
 import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.WatchMapRequest;
@@ -118,7 +119,16 @@ public final class FakeControlPlane implements AutoCloseable {
         public void describeCluster(
                 DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> observer) {
             observer.onNext(
-                    DescribeClusterResponse.newBuilder().setBuildLevel(build.value()).build());
+                    DescribeClusterResponse.newBuilder()
+                            .setBuildLevel(build.value())
+                            .addAllPartitions(
+                                    current.getPartitionsList().stream()
+                                            .map(each ->
+                                                    PartitionStatus.newBuilder()
+                                                            .setPartition(each)
+                                                            .build())
+                                            .toList())
+                            .build());
             observer.onCompleted();
         }
 

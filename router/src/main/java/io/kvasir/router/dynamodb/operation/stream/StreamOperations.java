@@ -1,10 +1,7 @@
 package io.kvasir.router.dynamodb.operation.stream;
 
 import io.kvasir.model.table.TableName;
-import io.kvasir.router.access.Permission;
-import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
-import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Operation;
@@ -41,7 +38,7 @@ public final class StreamOperations {
                         new GetShardIteratorHandler(core, arn, shards, clock)),
                 operation(
                                 GetRecordsHandler.INPUT,
-                                StreamOperations::authorizeRecords,
+                                AccessRule.on(request -> stream(request.text("ShardIterator", ""))),
                                 new GetRecordsHandler(core, arn, shards, clock))
                         .costing(Operation.Cost.LARGE_READ));
     }
@@ -52,11 +49,6 @@ public final class StreamOperations {
         return Operation.blocking(input, rule, handler)
                 .inService("DynamoDBStreams_20120810")
                 .withConstraints(ConstraintCheck::checkWithoutValues);
-    }
-
-    private static void authorizeRecords(String action, Structure request, RequestGuard guard) {
-        guard.require(
-                Permission.dynamoDb(action, stream(request.text("ShardIterator", ""))).onAllData());
     }
 
     /// A malformed ARN names no stream, so the operation will reject it.

@@ -1,0 +1,104 @@
+package io.kvasir.router.access;
+
+import io.kvasir.access.policy.Decision;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.SystemTableNames;
+import io.kvasir.model.table.TableName;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// A permission on a table that a request also depends on, because it reaches that table's keys or
+/// values by another way than reading its items.
+record ImpliedPermission(Permission permission, Need need) {
+    /// The actions that read items.
+    static final List<String> READS = List.of("GetItem", "Query", "Scan");
+
+    enum Need {
+        ALLOWED,
+        NOT_DENIED,
+        /// The table's resource policy has no say, so that it cannot stop replication or routing.
+        NOT_DENIED_TO_USER
+    }
+
+    /// Whether the decision about this permission denies the request.
+    boolean isViolatedBy(Decision decision) {
+        return need == Need.ALLOWED ? !decision.isAllowed() : decision.isExplicitlyDenied();
+    }
+
+    /// @param tables lists the cluster's tables
+    static List<ImpliedPermission> of(Permission permission, Supplier<Stream<TableName>> tables) {
+        Resource resource = permission.resource();
+        Optional<TableName> table = resource.table();
+        Stream<ImpliedPermission> ofAction =
+                switch (permission.action()) {
+                    case "kvasir:ListHotKeys" ->
+                            Stream.of(resource, new Resource(table, ""))
+                                    .distinct()
+                                    .flatMap(each -> reads(each, Need.NOT_DENIED));
+                    case "kvasir:Replicate" -> reads(resource, Need.NOT_DENIED_TO_USER);
+                    // The boundaries of partitions are keys, and routing needs them whole.
+                    case "kvasir:WatchMap" ->
+                            all(tables).map(each -> items(each, Need.NOT_DENIED_TO_USER));
+                    default -> Stream.empty();
+                };
+        return Stream.concat(ofAction, ofSystemTable(permission, tables)).toList();
+    }
+
+    /// Dead letters are stream records. Jobs hold the keys at which their scans resume.
+    private static Stream<ImpliedPermission> ofSystemTable(
+            Permission permission, Supplier<Stream<TableName>> tables) {
+        Optional<TableName> table = permission.resource().table();
+        if (!permission.reachesAllKeys() && permission.partitionKeys().isEmpty()) {
+            return Stream.empty();
+        }
+        if (table.equals(Optional.of(SystemTableNames.JOBS))) {
+            return all(tables).map(each -> items(each, Need.NOT_DENIED));
+        }
+        if (!table.equals(Optional.of(SystemTableNames.GROUPS))) {
+            return Stream.empty();
+        }
+        // The partition key of an index need not be a group.
+        Stream<Resource> sources =
+                permission.reachesAllKeys() || !permission.resource().path().isEmpty()
+                        ? all(tables)
+                        : permission.partitionKeys().stream()
+                                .flatMap(ImpliedPermission::tableOfGroup)
+                                .distinct();
+        return sources.flatMap(source ->
+                Stream.of(
+                        new ImpliedPermission(
+                                Permission.dynamoDb("GetRecords", source.streams()), Need.ALLOWED),
+                        items(source, Need.NOT_DENIED)));
+    }
+
+    /// @param key `TABLE/GROUP`; any other belongs to no table
+    private static Stream<Resource> tableOfGroup(String key) {
+        try {
+            return Stream.of(Resource.of(new TableName(key.split("/", 2)[0])));
+        } catch (InvalidArgumentException _) {
+            return Stream.empty();
+        }
+    }
+
+    /// `table/*` stands for the tables that were deleted.
+    private static Stream<Resource> all(Supplier<Stream<TableName>> tables) {
+        return Stream.concat(
+                Stream.of(Resource.TABLES),
+                tables.get()
+                        .filter(name -> !SystemTableNames.contains(name.value()))
+                        .map(Resource::of));
+    }
+
+    private static ImpliedPermission items(Resource table, Need need) {
+        return new ImpliedPermission(Permission.dynamoDb("GetItem", table).onAllData(), need);
+    }
+
+    private static Stream<ImpliedPermission> reads(Resource resource, Need need) {
+        return READS.stream()
+                .map(read ->
+                        new ImpliedPermission(
+                                Permission.dynamoDb(read, resource).onAllData(), need));
+    }
+}
