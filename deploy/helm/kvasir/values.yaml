@@ -36,6 +36,8 @@ users:
   secret: ""
   # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: the user of `helm test` and of commands in a router's pod.
   commandSecret: ""
+  # Permits an upgrade that turns authentication off, by dropping `secret` or `routers.credentialsSecret`.
+  allowRemoval: false
 
 controlPlane:
   # 3, or 1 for trials. It cannot change after the installation.
@@ -168,11 +170,13 @@ dashboard:
   enabled: false
   labels: {}
 
-# Only this release's pods can reach the internal ports, and only pods in this namespace can reach the routers.
-# `clients` lists additional NetworkPolicy peers that may use the routers.
+# Only this release's pods can reach the internal ports, and only pods in this namespace can reach the routers and the console.
+# `clients` lists additional NetworkPolicy peers that may use the routers. `monitoring` lists those that may reach the console and
+# the control planes' metrics, which share a port: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
 networkPolicy:
   enabled: true
   clients: []
+  monitoring: []
 
 # Makes the API server reject a `kubectl scale`, `kubectl rollout restart` or `helm rollback` that could cost a quorum. Requires
 # Kubernetes 1.30, and permission to create a ValidatingAdmissionPolicy, which is cluster-wide.

@@ -1,5 +1,5 @@
 {{- /*
-Rejects values that would cost a running release its data or its quorum, and drains the nodes that an upgrade removes.
+Rejects values that would cost a running release its data, its quorum or its authentication, and drains the nodes that an upgrade removes.
 Only upgrades query the cluster. In a client-side dry run `lookup` finds no objects, and these checks pass.
 */}}
 {{- if .Release.IsUpgrade }}
@@ -56,6 +56,23 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
   {{- $distance := sub (get $rank $tlsMode) (get $rank .) }}
   {{- if or (gt $distance 1) (lt $distance -1) }}
     {{- fail (printf "tls.mode cannot go from %s to %s: restarted servers could not communicate with the others. Move one step along off, accept, prefer, require with each upgrade, and wait until all pods are replaced." . $tlsMode) }}
+  {{- end }}
+{{- end }}
+
+{{- /* An upgrade without the previous values resets them. */}}
+{{- if not (or (include "kvasir.security" . | fromJson).users (.Values.users | default dict).allowRemoval) }}
+  {{- with lookup "apps/v1" "Deployment" $namespace (include "kvasir.name" (dict "root" $ "part" "router")) }}
+    {{- range (first .spec.template.spec.containers).args }}
+      {{- $dropped := "" }}
+      {{- if hasPrefix "--users=" . }}
+        {{- $dropped = "users.secret" }}
+      {{- else if and (hasPrefix "--dynamodb-credentials=" .) (not $.Values.routers.credentialsSecret) }}
+        {{- $dropped = "routers.credentialsSecret" }}
+      {{- end }}
+      {{- if $dropped }}
+        {{- fail (printf "%s cannot be dropped: that lets every caller read and change all data. Keep it, for example with --reuse-values, or set users.allowRemoval=true." $dropped) }}
+      {{- end }}
+    {{- end }}
   {{- end }}
 {{- end }}
 

@@ -11,7 +11,7 @@ folder=$1
 
 # shellcheck source=network.sh
 . "$(dirname "$0")/network.sh"
-for number in 11 12 13 20; do add_host "$number"; done
+for number in 10 11 12 13 20; do add_host "$number"; done
 
 # Emulates systemd for the package's units.
 mkdir -p "$folder/bin"
@@ -47,8 +47,8 @@ on() {
     "[ ! -f exported ] || . ./exported; . ./$2.sh; export -p | sed -n '/^declare -x KVASIR_/p' >exported"
 }
 
-# Whether a client's machine reaches a port.
-reaches() { ip netns exec h20 timeout 10 bash -c ": </dev/tcp/10.0.0.$1/$2" 2>/dev/null; }
+# Whether a machine reaches a port: the one in the third argument, or else a client's.
+reaches() { ip netns exec "h${3:-20}" timeout 10 bash -c ": </dev/tcp/10.0.0.$1/$2" 2>/dev/null; }
 
 on 20 prepare
 for number in 11 12 13; do on "$number" each; done
@@ -59,6 +59,7 @@ echo '! KVASIR_ACCESS_KEY_ID= KVASIR_SECRET_ACCESS_KEY= kvasir table list' >"$fo
 on 20 anonymous
 
 reaches 12 8000 || { echo "clients do not reach the DynamoDB endpoint"; exit 1; }
+reaches 12 7480 10 || { echo "the load balancer does not reach the health check"; exit 1; }
 for port in 7480 7500 7501 7502 7600 7601 7602; do
   ! reaches 12 "$port" || { echo "clients reach port $port"; exit 1; }
 done

@@ -282,6 +282,29 @@ class ChartTest {
     }
 
     @Test
+    void onlyTheNamespaceAndMonitoringReachTheConsole() throws IOException {
+        Path values =
+                Files.writeString(
+                        directory.resolve("monitored.yaml"),
+                        "networkPolicy: {monitoring: [{ipBlock: {cidr: 192.0.2.0/24}}]}");
+
+        assertThat(chart.objects(values))
+                .filteredOn(each -> each.get("kind").asText().equals("NetworkPolicy"))
+                .filteredOn(each ->
+                        !each.at("/spec/podSelector")
+                                .toString()
+                                .matches(".*(router|NotIn.*control-plane).*"))
+                .singleElement()
+                .satisfies(policy -> {
+                    assertThat(policy.at("/spec/ingress"))
+                            .allMatch(rule -> !rule.path("from").isEmpty());
+                    assertThat(policy.toString())
+                            .contains("192.0.2.0/24")
+                            .doesNotContain("namespaceSelector");
+                });
+    }
+
+    @Test
     void probesUseExistingPorts() {
         for (JsonNode workload : workloads()) {
             List<String> ports = new ArrayList<>();

@@ -122,6 +122,20 @@ class ChartUpgradeTest {
     }
 
     @Test
+    void turnsAuthenticationOffOnlyIfAsked() throws IOException {
+        kubernetes.addRouterArgument("--dynamodb-credentials=/etc/kvasir/credentials");
+        assertRejected("nodes: {replicas: 5}", "routers.credentialsSecret cannot be dropped");
+        assertAccepted("{nodes: {replicas: 5}, routers: {credentialsSecret: keys}}");
+
+        kubernetes.addRouterArgument("--users=/run/kvasir/users/users.json");
+        assertRejected(
+                "{nodes: {replicas: 5}, routers: {credentialsSecret: keys}}",
+                "users.secret cannot be dropped");
+        assertAccepted("{nodes: {replicas: 5}, users: {secret: users}}");
+        assertAccepted("{nodes: {replicas: 5}, users: {allowRemoval: true}}");
+    }
+
+    @Test
     void checksHoldWhileStatefulSetsAreDeletedToEnlargeDisks() throws IOException {
         kubernetes.deleteStatefulSet("kv-control-plane");
         assertRejected("{nodes: {replicas: 5}, controlPlane: {replicas: 5}}", "from 3 to 5");

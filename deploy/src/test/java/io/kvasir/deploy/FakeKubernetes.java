@@ -71,7 +71,15 @@ final class FakeKubernetes implements AutoCloseable {
     }
 
     void addArgument(String statefulSet, String argument) {
-        objects.get(collection("apps/v1", "StatefulSet") + "/" + statefulSet)
+        addArgument("StatefulSet", statefulSet, argument);
+    }
+
+    void addRouterArgument(String argument) {
+        addArgument("Deployment", Chart.RELEASE + "-router", argument);
+    }
+
+    private void addArgument(String kind, String name, String argument) {
+        objects.get(collection("apps/v1", kind) + "/" + name)
                 .withArray(JsonPointer.compile("/spec/template/spec/containers/0/args"))
                 .add(argument);
     }
