@@ -27,7 +27,7 @@ final class PermissionOptions {
             paramLabel = "TABLE",
             split = ",",
             description =
-                    "Limit read-write or read-only to these tables; a final * matches any suffix.")
+                    "Limit read-write or read-only to these tables; a final * matches any suffix. Default: those of the user's current preset, or all.")
     private List<String> tables = new ArrayList<>();
 
     @Option(
@@ -42,15 +42,23 @@ final class PermissionOptions {
             description = "A value of aws:PrincipalTag/KEY. Repeatable.")
     private Map<String, String> tags = new LinkedHashMap<>();
 
+    /// Whether a preset for items is attached without naming its tables.
+    boolean omitsTables() {
+        return preset != null && !preset.equals("admin") && tables.isEmpty();
+    }
+
     /// Returns the members of a user that the options set.
-    ObjectNode members() {
+    ///
+    /// @param previous the tables of the preset if the options name none; empty for all
+    ObjectNode members(List<String> previous) {
         ObjectNode user = JsonNodeFactory.instance.objectNode();
         if (!tables.isEmpty() && (preset == null || preset.equals("admin"))) {
             throw new InvalidArgumentException("--table requires --allow read-write or read-only");
         }
         tags.forEach((key, value) -> user.withObjectProperty("tags").put(key, value));
         if (preset != null) {
-            user.withObjectProperty("policies").set(preset, Presets.policy(preset, tables));
+            user.withObjectProperty("policies")
+                    .set(preset, Presets.policy(preset, tables.isEmpty() ? previous : tables));
         }
         for (Path file : files) {
             String name = String.valueOf(file.getFileName()).replaceFirst("\\.json$", "");

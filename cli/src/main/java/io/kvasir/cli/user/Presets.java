@@ -11,6 +11,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.SystemTableNames;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The policies behind `--allow`. They are written to the users file, where they can be edited.
 final class Presets {
@@ -37,6 +38,19 @@ final class Presets {
                     throw new InvalidArgumentException(
                             "--allow '" + preset + "' must be admin, read-write or read-only");
         };
+    }
+
+    /// Returns the `--table` values of the preset among a user's policies; empty if there is none.
+    static List<String> tables(JsonNode policies) {
+        return Stream.of("read-write", "read-only")
+                .flatMap(preset -> policies.path(preset).path("Statement").valueStream())
+                .filter(statement -> statement.path("Sid").asText().equals("Items"))
+                .flatMap(statement ->
+                        StrictJson.texts(statement.path("Resource"), "Resource").stream())
+                .map(arn -> arn.substring(arn.indexOf('/') + 1))
+                .filter(TABLE.asMatchPredicate())
+                .distinct()
+                .toList();
     }
 
     private static JsonNode forItems(boolean writes, List<String> tables) {

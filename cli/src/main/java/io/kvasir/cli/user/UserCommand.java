@@ -13,9 +13,11 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,7 +56,7 @@ public final class UserCommand {
         if (!name.equals(Identity.ANONYMOUS)) {
             user.putArray("keys").add(newKey());
         }
-        user.setAll(permissions.members());
+        user.setAll(permissions.members(List.of()));
         file.edit(users -> {
             if (users.replace(name, user) != null) {
                 throw new InvalidArgumentException(
@@ -65,6 +67,7 @@ public final class UserCommand {
         if (!user.has("policies")) {
             screen.warn(name + " has no policy; attach one with `kvasir user update`");
         }
+        file.read().named(name).ifPresent(this::warnOfPolicies);
         return 0;
     }
 
@@ -77,13 +80,58 @@ public final class UserCommand {
             @Mixin PermissionOptions permissions,
             @Parameters(paramLabel = "NAME") String name)
             throws IOException {
-        ObjectNode members = permissions.members();
-        if (members.isEmpty()) {
+        if (permissions.members(List.of()).isEmpty()) {
             throw new InvalidArgumentException(
                     "nothing to change; pass --allow, --policy or --tag");
         }
-        file.editUser(name, user -> user.setAll(members));
+        List<String> warnings = new ArrayList<>();
+        file.editUser(
+                name,
+                user -> {
+                    List<String> tables = Presets.tables(user.path("policies"));
+                    if (permissions.omitsTables() && tables.isEmpty()) {
+                        warnings.add(name + " now has access to all tables; limit it with --table");
+                    }
+                    ObjectNode members = permissions.members(tables);
+                    warnings.addAll(lostRestrictions(name, user, members));
+                    user.setAll(members);
+                });
+        warnings.forEach(screen::warn);
+        file.read().named(name).ifPresent(this::warnOfPolicies);
         return 0;
+    }
+
+    /// A Deny may be in a policy that is replaced, or depend on a tag that is.
+    private static List<String> lostRestrictions(String name, JsonNode before, JsonNode changes) {
+        List<String> lost = new ArrayList<>();
+        if (changes.has("policies")) {
+            before.path("policies")
+                    .forEachEntry((policy, document) -> {
+                        if (document.findValuesAsText("Effect").contains("Deny")
+                                && !document.equals(changes.path("policies").get(policy))) {
+                            lost.add(
+                                    "replaced the policy "
+                                            + policy
+                                            + " of "
+                                            + name
+                                            + ", which had a Deny");
+                        }
+                    });
+        }
+        if (changes.has("tags")) {
+            before.path("tags")
+                    .propertyStream()
+                    .map(Map.Entry::getKey)
+                    .filter(tag -> !changes.path("tags").has(tag))
+                    .forEach(tag -> lost.add("removed the tag " + tag + " of " + name));
+        }
+        return lost;
+    }
+
+    private void warnOfPolicies(User user) {
+        user.identity().policies().stream()
+                .flatMap(policy -> policy.warnings().stream())
+                .forEach(warning -> screen.warn("user " + user.name() + ": " + warning));
     }
 
     @Command(
@@ -147,6 +195,7 @@ public final class UserCommand {
                     boolean isJson) {
         TextTable table = new TextTable(List.of("user", "access keys", "policies"));
         for (User user : file.read().all()) {
+            warnOfPolicies(user);
             List<String> policies = user.identity().policies().stream().map(Policy::name).toList();
             table.row(
                     List.of(

@@ -94,7 +94,7 @@ class UserCommandTest {
                 {"Statement": {"Effect": "Deny", "Action": "dynamodb:Scan", "Resource": "*"}}
                 """);
         run(0, "update ann --allow read-only --policy @/no-scans.json");
-        run(0, "can ann GetItem Pay");
+        run(0, "can ann GetItem Music");
         run(1, "can ann PutItem Music");
         assertThat(run(1, "can ann Scan Music")).contains("explicit deny", "policy no-scans");
     }
@@ -139,6 +139,34 @@ class UserCommandTest {
         run(1, "can ann ExportTableToPointInTime Music");
         run(1, "can ann kvasir:SplitPartition Music");
         assertThat(run(2, "can ann TransactWriteItems Music")).contains("each item");
+    }
+
+    @Test
+    void updateKeepsTheTablesOfThePreset() {
+        run(0, "add ann --allow read-write --table Music,Log*");
+
+        assertThat(run(0, "update ann --allow read-only")).isEmpty();
+        run(0, "can ann Scan Music");
+        run(0, "can ann Scan Logins");
+        run(1, "can ann Scan Pay");
+
+        run(0, "update ann --allow read-only --table *");
+        run(0, "can ann Scan Pay");
+    }
+
+    @Test
+    void warnsWhenARestrictionIsLostOrCannotApply() throws IOException {
+        Files.writeString(
+                directory.resolve("vpc.json"),
+                """
+                {"Statement": {"Effect": "Deny", "Action": "*", "Resource": "*",
+                  "Condition": {"StringEquals": {"aws:SourceVpc": "vpc-1"}}}}
+                """);
+
+        assertThat(run(0, "add ann --policy @/vpc.json --tag team=red")).contains("aws:SourceVpc");
+        assertThat(run(0, "list")).contains("aws:SourceVpc");
+        assertThat(run(0, "update ann --allow read-only --tag site=a"))
+                .contains("all tables", "policy vpc", "tag team");
     }
 
     @Test

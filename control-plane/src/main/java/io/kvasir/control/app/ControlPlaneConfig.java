@@ -152,7 +152,7 @@ public record ControlPlaneConfig(
                 Enforcement.parse(
                         "setting enforce-capacity", settings.text("enforce-capacity", "off")),
                 TlsConfig.forMember(settings),
-                settings.optionalPath("users"),
+                settings.protectingPath("users"),
                 settings.optionalPath("audit-file"),
                 new ZonePolicy(
                         settings.list("regions", List.of()), settings.text("leader-zone", "")),

@@ -17,11 +17,11 @@ public record DynamoDbConfig(String region, String account, Optional<Path> crede
                     TableArn.DEFAULT.region(), TableArn.DEFAULT.account(), Optional.empty());
 
     static DynamoDbConfig from(Settings settings) {
-        String credentials = settings.text("dynamodb-credentials", "");
+        Optional<Path> credentials = settings.protectingPath("dynamodb-credentials");
         return new DynamoDbConfig(
                 settings.text("dynamodb-region", DEFAULT.region()),
                 settings.text("dynamodb-account", DEFAULT.account()),
-                credentials.isEmpty() ? Optional.empty() : Optional.of(Path.of(credentials)));
+                credentials);
     }
 
     TableArn arn() {

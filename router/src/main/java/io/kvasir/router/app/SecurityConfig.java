@@ -26,7 +26,7 @@ public record SecurityConfig(
     static SecurityConfig from(Settings settings) {
         return new SecurityConfig(
                 TlsConfig.forRouter(settings),
-                settings.optionalPath("users"),
+                settings.protectingPath("users"),
                 settings.choice("audit", AuditLevel.OFF, List.of(AuditLevel.values())),
                 settings.optionalPath("audit-file"),
                 settings.flag("encrypted-volumes", false));

@@ -54,11 +54,13 @@ public final class TlsMaterial implements AutoCloseable {
     private volatile X509ExtendedTrustManager trust;
     private Content loaded;
     private String loggedFailure = "";
+    private List<String> loggedWarnings = List.of();
 
     private TlsMaterial(TlsFiles files, Optional<Role> role) {
         this.files = files;
         this.role = role;
         use(Content.read(files));
+        logWarnings();
     }
 
     /// @throws InvalidArgumentException if a file is unreadable or malformed, the key does not
@@ -113,6 +115,29 @@ public final class TlsMaterial implements AutoCloseable {
                 loggedFailure = failure;
             }
         }
+        logWarnings();
+    }
+
+    private void logWarnings() {
+        List<String> current = warnings(Instant.now());
+        current.stream().filter(each -> !loggedWarnings.contains(each)).forEach(LOG::warn);
+        loggedWarnings = current;
+    }
+
+    /// The JDK does not check the validity of an authority, so nothing else would reveal its
+    /// expiry.
+    List<String> warnings(Instant now) {
+        return files.authority().stream()
+                .flatMap(file ->
+                        Stream.of(trust.getAcceptedIssuers())
+                                .filter(authority -> expiry(authority).isBefore(now))
+                                .map(authority ->
+                                        "The authority %s in %s expired at %s. Kvasir still trusts it, but other TLS clients do not; rotate it (docs/TLS.md)"
+                                                .formatted(
+                                                        authority.getSubjectX500Principal(),
+                                                        file,
+                                                        expiry(authority))))
+                .toList();
     }
 
     private void use(Content content) {

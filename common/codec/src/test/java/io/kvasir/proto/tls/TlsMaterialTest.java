@@ -58,6 +58,17 @@ class TlsMaterialTest {
         assertThat(pkcs8.privateKey(pair.getPublic())).isEqualTo(pair.getPrivate());
     }
 
+    @Test
+    void warnsOfAnExpiredAuthority() {
+        try (TlsMaterial material = TlsMaterial.load(files)) {
+            assertThat(material.warnings(authority.expiresAt().minusSeconds(1))).isEmpty();
+            assertThat(material.warnings(authority.expiresAt().plusSeconds(1)))
+                    .singleElement()
+                    .asString()
+                    .contains("ca.crt expired at");
+        }
+    }
+
     private Pem pem(Object key) throws IOException {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {

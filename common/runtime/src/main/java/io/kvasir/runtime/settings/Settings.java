@@ -122,6 +122,21 @@ public final class Settings {
                 text -> text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text)));
     }
 
+    /// Like [#optionalPath], for a file without which a protection is off. A blank value is
+    /// rejected, because it is what an unset template variable leaves.
+    public Optional<Path> protectingPath(String key) {
+        Given found = find(key, "");
+        if (found.value().isBlank() && !found.source().equals(DEFAULT_SOURCE)) {
+            throw new SettingsException(
+                    "setting "
+                            + key
+                            + " is blank ("
+                            + found.source()
+                            + "); name a file, or remove the setting to run without one");
+        }
+        return optionalPath(key);
+    }
+
     /// One of the allowed constants, written in lower case.
     public <E extends Enum<E>> E choice(String key, E fallback, List<E> allowed) {
         List<String> names =

@@ -41,7 +41,13 @@ final class YamlFile {
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String key = prefix + parser.currentName();
             switch (parser.nextToken()) {
-                case START_OBJECT -> readMapping(parser, key + ".", values);
+                case START_OBJECT -> {
+                    int before = values.size();
+                    readMapping(parser, key + ".", values);
+                    if (values.size() == before) {
+                        put(values, key, "");
+                    }
+                }
                 case START_ARRAY -> put(values, key, readList(parser, key));
                 case VALUE_NULL -> put(values, key, "");
                 default -> put(values, key, parser.getText());

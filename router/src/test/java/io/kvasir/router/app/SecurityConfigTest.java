@@ -1,0 +1,40 @@
+package io.kvasir.router.app;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvasir.runtime.settings.Settings;
+import io.kvasir.runtime.settings.SettingsException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecurityConfigTest {
+    @TempDir Path directory;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"users:", "users: ' '", "users: []", "users: {}", "dynamodb-credentials:"})
+    void rejectsBlankSettingThatWouldOpenTheRouter(String yaml) throws IOException {
+        assertRejected(yaml, Map.of());
+    }
+
+    @Test
+    void rejectsBlankVariableThatWouldOverrideTheFile() throws IOException {
+        assertRejected("users: users.json", Map.of("KVASIR_USERS", ""));
+    }
+
+    private void assertRejected(String yaml, Map<String, String> environment) throws IOException {
+        Path file = Files.writeString(directory.resolve("router.yaml"), yaml);
+        Settings settings = Settings.load(Optional.of(file), environment, Map.of());
+
+        assertThatThrownBy(() -> RouterConfig.from(settings))
+                .isInstanceOf(SettingsException.class)
+                .hasMessageContaining("is blank");
+    }
+}
