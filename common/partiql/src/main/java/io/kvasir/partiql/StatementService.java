@@ -24,6 +24,7 @@ import io.kvasir.proto.v1.StatementResult;
 import io.kvasir.proto.v1.TransactGetResponse;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.Guard;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetReply;
 import io.kvasir.routing.request.ReadOptions;
@@ -149,7 +150,18 @@ public final class StatementService implements Statements {
         ReadOptions options = DataRequests.read(request.getOptions());
         List<Supplier<Result>> started = new ArrayList<>();
         for (int i = 0; i < statements.size(); i++) {
-            started.add(start(request.getStatements(i), statements.get(i), options, caller));
+            Guard part = caller.guard().part();
+            Supplier<Result> running =
+                    start(
+                            request.getStatements(i),
+                            statements.get(i),
+                            options,
+                            caller.withGuard(part));
+            started.add(() -> {
+                Result result = running.get();
+                part.end(result.outcome());
+                return result;
+            });
         }
         BatchExecuteStatementResponse.Builder reply = BatchExecuteStatementResponse.newBuilder();
         ReplyInfo info = ReplyInfo.NONE;
@@ -161,17 +173,18 @@ public final class StatementService implements Statements {
         return reply.setInfo(DataReplies.info(info)).build();
     }
 
-    private record Result(StatementResult wire, ReplyInfo info) {
+    private record Result(StatementResult wire, ReplyInfo info, String outcome) {
         static Result of(Optional<Item> item, ReplyInfo info) {
             StatementResult.Builder wire = StatementResult.newBuilder();
             item.ifPresent(found -> wire.setItem(ItemCodec.toWire(found)));
-            return new Result(wire.build(), info);
+            return new Result(wire.build(), info, Guard.DONE);
         }
 
         static Result failed(RequestFailure failure) {
             return new Result(
                     StatementResult.newBuilder().setError(Errors.toWire(failure)).build(),
-                    ReplyInfo.NONE);
+                    ReplyInfo.NONE,
+                    failure.code().name());
         }
     }
 

@@ -15,6 +15,10 @@ public record Caller(String principal, String operation, Deadline deadline, Guar
         return new Caller(principal, operation, other, guard);
     }
 
+    public Caller withGuard(Guard other) {
+        return new Caller(principal, operation, deadline, other);
+    }
+
     /// For logs.
     @Override
     public String toString() {

@@ -8,6 +8,8 @@ import java.util.function.Supplier;
 /// The access checks of one request. A router's data plane authorizes item requests by itself, but
 /// cannot see which attributes a PartiQL statement selects.
 public interface Guard {
+    String DONE = "done";
+
     /// Checks nothing. A data plane with access control rejects callers that have this guard.
     Guard NONE = (statement, name, lookup) -> lookup.get();
 
@@ -16,4 +18,15 @@ public interface Guard {
     /// @param lookup finds the table, and may block
     /// @throws io.kvasir.model.error.RequestFailedException if the statement is denied
     Table authorize(Statement statement, TableName name, Supplier<Table> lookup);
+
+    /// Returns the guard for a part of this request that has an outcome of its own, such as a
+    /// statement of a batch.
+    default Guard part() {
+        return this;
+    }
+
+    /// Audits the outcome.
+    ///
+    /// @param outcome [#DONE], or the name of the error
+    default void end(String outcome) {}
 }

@@ -5,6 +5,7 @@ import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.user.User;
+import io.kvasir.access.user.Users;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -83,8 +84,9 @@ public final class AccessControl {
     /// @throws RequestFailedException UNAUTHENTICATED if the key was just revoked
     public RequestGuard begin(Origin origin, String accessKeyId, String returnedCapacity) {
         Optional<User> user =
-                principals.map(
-                        known -> known.owner(accessKeyId).orElseThrow(() -> invalidKey(origin)));
+                principals.map(known ->
+                        known.owner(accessKeyId)
+                                .orElseThrow(() -> invalidKey(origin, accessKeyId)));
         return new RequestGuard(this, origin, accessKeyId, user, returnedCapacity);
     }
 
@@ -101,18 +103,30 @@ public final class AccessControl {
                         "credentials are accepted only over TLS; enable TLS in the client and client-tls on the router");
             }
             accessKeyId =
-                    principals.get().verify(authorization).orElseThrow(() -> invalidKey(origin));
+                    principals
+                            .get()
+                            .verify(authorization)
+                            .orElseThrow(() -> invalidKey(origin, authorization));
         }
         return begin(origin, accessKeyId, "TOTAL");
     }
 
-    /// Audits a failed authentication, without the key id, which may be a misplaced secret.
+    /// Audits a failed authentication that names no key.
     public void auditRejection(Origin origin, String outcome) {
+        auditRejection(origin, "", outcome);
+    }
+
+    /// Audits a failed authentication.
+    ///
+    /// @param credential the access key id, or the Basic authorization header, that the caller sent
+    public void auditRejection(Origin origin, String credential, String outcome) {
+        Users.Claim claim =
+                principals.map(known -> known.claim(credential)).orElse(Users.Claim.NONE);
         audit.record(
                 new AuditEvent(
                         AuditEvent.Kind.DENIAL,
-                        "",
-                        "",
+                        claim.user(),
+                        claim.keyId(),
                         origin.peer().address(),
                         origin.api(),
                         origin.operation(),
@@ -121,8 +135,10 @@ public final class AccessControl {
                         List.of()));
     }
 
-    private RequestFailedException invalidKey(Origin origin) {
-        return unauthenticated(origin, "the access key id or its secret is invalid");
+    private RequestFailedException invalidKey(Origin origin, String credential) {
+        auditRejection(origin, credential, ErrorCode.UNAUTHENTICATED.name());
+        return new RequestFailedException(
+                ErrorCode.UNAUTHENTICATED, "the access key id or its secret is invalid");
     }
 
     private RequestFailedException unauthenticated(Origin origin, String message) {

@@ -10,8 +10,10 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.proto.Errors;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.Guard;
 import io.kvasir.routing.request.BatchGet;
 import io.kvasir.routing.request.BatchWrite;
+import io.kvasir.routing.request.BatchWriteReply;
 import io.kvasir.routing.request.ByIndex;
 import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.request.DeleteItem;
@@ -43,12 +45,36 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
                             ErrorCode.PERMISSION_DENIED,
                             caller.operation() + " has no authenticated caller"));
         }
-        return CompletableFuture.completedFuture(new Checks(permissions, guard, caller))
-                .thenCompose(checks -> checks.of(request))
-                .exceptionally(thrown -> {
-                    throw Errors.of(Errors.cause(thrown)).toException();
-                })
-                .thenCompose(_ -> data.execute(request, caller));
+        if (!guard.hasSeparateOutcomes()) {
+            return execute(request, guard, caller);
+        }
+        RequestGuard part = guard.part();
+        return execute(request, part, caller)
+                .whenComplete((_, thrown) ->
+                        part.end(
+                                thrown == null
+                                        ? Guard.DONE
+                                        : Errors.of(Errors.cause(thrown)).code().name()));
+    }
+
+    private <R> CompletableFuture<R> execute(
+            DataRequest<R> request, RequestGuard guard, Caller caller) {
+        CompletableFuture<R> response =
+                CompletableFuture.completedFuture(new Checks(permissions, guard, caller))
+                        .thenCompose(checks -> checks.of(request))
+                        .exceptionally(thrown -> {
+                            throw Errors.of(Errors.cause(thrown)).toException();
+                        })
+                        .thenCompose(_ -> data.execute(request, caller));
+        if (!(request instanceof BatchWrite batch)) {
+            return response;
+        }
+        return response.thenApply(reply -> {
+            if (reply instanceof BatchWriteReply written && !written.unprocessed().isEmpty()) {
+                guard.end(batch, written);
+            }
+            return reply;
+        });
     }
 
     /// The checks of one request. Each completes normally if it passes.

@@ -52,6 +52,16 @@ public final class Principals {
                 : users.get().byKey(accessKeyId);
     }
 
+    /// @param credential an access key id, or a Basic authorization header
+    Users.Claim claim(String credential) {
+        if (unrestricted.containsKey(credential)) {
+            return new Users.Claim(credential, credential);
+        }
+        return credential.regionMatches(true, 0, BASIC, 0, BASIC.length())
+                ? users.get().claimBasic(credential)
+                : users.get().claim(credential);
+    }
+
     /// Returns the access key id of a Basic authorization header, if its secret is correct.
     Optional<String> verify(String authorization) {
         if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {

@@ -1,7 +1,6 @@
 package io.kvasir.router.access;
 
 import io.grpc.Deadline;
-import io.kvasir.access.audit.AuditEvent;
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.ConditionKey;
@@ -19,6 +18,8 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.Guard;
+import io.kvasir.routing.request.BatchWrite;
+import io.kvasir.routing.request.BatchWriteReply;
 import io.kvasir.streams.group.GroupName;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
-/// The authorization and audit trail of one request. A denial is audited at once, and thrown as a
+/// The authorization of one request, which it reports to its [AuditTrail]. A denial is thrown as a
 /// `RequestFailedException` with PERMISSION_DENIED. No decision reads an item.
 public final class RequestGuard implements Guard {
     private static final Set<String> STATEMENT_OPERATIONS =
@@ -50,12 +51,9 @@ public final class RequestGuard implements Guard {
     /// Present if this guard decides about a replica in another region.
     private final Optional<Remote> remote;
 
-    /// The granted permissions that `end` will audit.
-    private final Queue<Grant> audited;
+    private final AuditTrail trail;
 
     private final Queue<Permission> grantedSelects = new ConcurrentLinkedQueue<>();
-
-    private record Grant(Permission permission, Account account) {}
 
     /// @param local the guard of the same request in this region
     private record Remote(RequestGuard local, Supplier<Table> replica) {}
@@ -74,18 +72,20 @@ public final class RequestGuard implements Guard {
         this.returnedCapacity = returnedCapacity;
         this.account = control.account;
         this.remote = Optional.empty();
-        this.audited = new ConcurrentLinkedQueue<>();
+        this.trail =
+                new AuditTrail(control.audit, origin, user.map(User::name).orElse(""), accessKeyId);
     }
 
-    private RequestGuard(RequestGuard local, String region, Supplier<Table> replica) {
+    private RequestGuard(
+            RequestGuard local, Account account, Optional<Remote> remote, AuditTrail trail) {
         this.control = local.control;
         this.origin = local.origin;
         this.accessKeyId = local.accessKeyId;
         this.user = local.user;
         this.returnedCapacity = local.returnedCapacity;
-        this.account = new Account(region, local.account.id());
-        this.remote = Optional.of(new Remote(local, replica));
-        this.audited = local.audited;
+        this.account = account;
+        this.remote = remote;
+        this.trail = trail;
     }
 
     /// Returns a guard that decides by the ARN, tags and policy of a table's replica in another
@@ -93,7 +93,22 @@ public final class RequestGuard implements Guard {
     ///
     /// @param replica called for each permission, and only if the router has users
     public RequestGuard inRegion(String region, Supplier<Table> replica) {
-        return new RequestGuard(this, region, replica);
+        return new RequestGuard(
+                this,
+                new Account(region, account.id()),
+                Optional.of(new Remote(this, replica)),
+                trail);
+    }
+
+    @Override
+    public RequestGuard part() {
+        return new RequestGuard(this, account, remote, trail.part());
+    }
+
+    /// @param parameters those of the request, without keys or values; read only if the request is
+    ///   audited as administration
+    public void auditParameters(Supplier<Map<String, ?>> parameters) {
+        trail.parameters(parameters);
     }
 
     public Caller caller(Deadline deadline) {
@@ -162,7 +177,7 @@ public final class RequestGuard implements Guard {
                         throw denied(position, message);
                     });
         }
-        auditAtEnd(position);
+        trail.granted(position, account);
     }
 
     /// The keyspaces of the tables and global indexes whose keys the caller may see.
@@ -200,18 +215,20 @@ public final class RequestGuard implements Guard {
                 origin.operation() + " has no access rule");
     }
 
-    /// Audits the granted permissions.
-    ///
-    /// @param outcome `done`, or the name of the error
+    @Override
     public void end(String outcome) {
-        for (Grant each = audited.poll(); each != null; each = audited.poll()) {
-            audit(each.permission.auditKind(), each, outcome);
-        }
+        trail.end(outcome);
+    }
+
+    /// Audits the outcome of each write of a batch.
+    void end(BatchWrite batch, BatchWriteReply reply) {
+        trail.end(batch, reply);
     }
 
     @Override
     public Table authorize(Statement statement, TableName name, Supplier<Table> lookup) {
         Permission permission = ItemPermissions.ofStatement(statement, name);
+        trail.attempted(permission, account);
         precheck(permission);
         Table table = lookup.get();
         // The data plane authorizes the other statements, which each become one write.
@@ -221,6 +238,11 @@ public final class RequestGuard implements Guard {
             grantedSelects.add(exact);
         }
         return table;
+    }
+
+    /// Whether the request succeeds even if some of its item requests fail.
+    boolean hasSeparateOutcomes() {
+        return origin.operation().equals("RestoreItems");
     }
 
     boolean isStatement() {
@@ -324,13 +346,7 @@ public final class RequestGuard implements Guard {
 
     void grant(Permission permission, Optional<Table> table) {
         check(permission, table);
-        auditAtEnd(permission);
-    }
-
-    private void auditAtEnd(Permission permission) {
-        if (control.audit.records(permission.auditKind())) {
-            audited.add(new Grant(permission, account));
-        }
+        trail.granted(permission, account);
     }
 
     void check(Permission permission, Optional<Table> table) {
@@ -408,25 +424,7 @@ public final class RequestGuard implements Guard {
     }
 
     private RequestFailedException denied(Permission permission, String message) {
-        audit(
-                AuditEvent.Kind.DENIAL,
-                new Grant(permission, account),
-                ErrorCode.PERMISSION_DENIED.name());
+        trail.denied(permission, account);
         return new RequestFailedException(ErrorCode.PERMISSION_DENIED, message);
-    }
-
-    private void audit(AuditEvent.Kind kind, Grant grant, String outcome) {
-        Permission permission = grant.permission;
-        control.audit.record(
-                new AuditEvent(
-                        kind,
-                        user.map(User::name).orElse(""),
-                        accessKeyId,
-                        origin.peer().address(),
-                        origin.api(),
-                        permission.action(),
-                        permission.resource().arn(grant.account),
-                        outcome,
-                        permission.partitionKeys()));
     }
 }

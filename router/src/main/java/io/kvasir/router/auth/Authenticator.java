@@ -64,6 +64,13 @@ public final class Authenticator {
         return scope.length > 2 ? scope[2] : "";
     }
 
+    /// Returns the access key id that a request names, unverified; empty if it names none.
+    public static String accessKeyId(HttpRequest request) {
+        return SignedRequest.read(request) instanceof SignedRequest.Read(SignedRequest signed)
+                ? signed.accessKeyId()
+                : "";
+    }
+
     static Rejected rejected(Reason reason, String message) {
         return new Rejected(reason, message);
     }

@@ -297,7 +297,9 @@ public final class DynamoDbEndpoint implements HttpHandler {
             case AuthResult.Rejected(AuthResult.Reason reason, String message) -> {
                 access.ifPresent(control ->
                         control.auditRejection(
-                                origin(request, operation), type(reason).exceptionName()));
+                                origin(request, operation),
+                                Authenticator.accessKeyId(request),
+                                type(reason).exceptionName()));
                 throw DynamoDbException.of(type(reason), message);
             }
         };

@@ -1,5 +1,6 @@
 package io.kvasir.router.grpc;
 
+import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Context;
@@ -118,6 +119,7 @@ public final class AccessInterceptor implements ServerInterceptor {
 
         boolean authorize(MethodRules.Rule<Q> rule, Q request) {
             return passes(guard -> {
+                guard.auditParameters(() -> AuditedParameters.of((Message) request));
                 List<Permission> needed = rule.permissions().apply(request);
                 needed.forEach(
                         rule.check() == MethodRules.Check.NEW_TABLE

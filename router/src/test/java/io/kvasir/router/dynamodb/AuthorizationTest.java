@@ -463,4 +463,29 @@ class AuthorizationTest {
                 .contains(GuardedTable.ARN, "127.0.0.1", "ann-key", "keyHashes")
                 .doesNotContain("bob");
     }
+
+    @Test
+    void auditsTheParametersOfAdministrationAndTheOutcomeOfEachStatement() throws IOException {
+        table.asRoot("UpdateTable", "TableName:'tab',DeletionProtectionEnabled:false,Unknown:1");
+        table.asRoot(
+                "BatchExecuteStatement",
+                """
+                Statements:[{Statement:"UPDATE tab SET c=1 WHERE a='absent' AND b='1'"},
+                  {Statement:"INSERT INTO tab VALUE {'a':'new','b':'1'}"},
+                  {Statement:"DELETE FROM tab WHERE a='no sort key'"}]
+                """);
+
+        List<JsonNode> lines = table.auditLines();
+
+        assertThat(lines.getFirst().at("/request/Tags/0/Value").asText()).isEqualTo("red");
+        assertThat(lines.get(2).get("request"))
+                .hasToString("{\"TableName\":\"tab\",\"DeletionProtectionEnabled\":false}");
+        assertThat(lines.subList(3, lines.size()))
+                .noneMatch(line -> line.has("request"))
+                .map(line -> line.get("action").asText() + " " + line.get("outcome").asText())
+                .containsExactly(
+                        "dynamodb:PartiQLUpdate ConditionalCheckFailedException",
+                        "dynamodb:PartiQLInsert done",
+                        "dynamodb:PartiQLDelete ValidationException");
+    }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// An immutable snapshot of the users file.
 public final class Users {
@@ -25,8 +26,13 @@ public final class Users {
     private static final Pattern KEY_ID = Pattern.compile("[\\w.-]{3,128}");
     private static final Pattern SECRET = Pattern.compile("[!-~]{16,256}");
     private static final String BASIC = "Basic ";
+    private static final Pattern GENERATED_KEY_ID = Pattern.compile("KVAK[0-9A-F]{16}");
+    private static final int FORMER_KEYS_MAX = 10_000;
     private static final User NOBODY =
             new User(new Identity(Identity.ANONYMOUS, Map.of(), List.of()), List.of());
+
+    /// The owners of keys that earlier versions of the file had, most recently removed first.
+    private final Map<String, String> formerOwners = new LinkedHashMap<>();
 
     private final Map<String, User> byName = new LinkedHashMap<>();
     private final Map<String, User> byKey = new LinkedHashMap<>();
@@ -114,6 +120,36 @@ public final class Users {
         return byName.getOrDefault(Identity.ANONYMOUS, NOBODY);
     }
 
+    /// The key that a failed authentication named, for the audit log. Unknown values are empty.
+    public record Claim(String user, String keyId) {
+        public static final Claim NONE = new Claim("", "");
+    }
+
+    /// Identifies a current or revoked key. Other text is dropped, as it may be a misplaced secret.
+    public Claim claim(String keyId) {
+        String owner = byKey(keyId).map(User::name).orElse(formerOwners.getOrDefault(keyId, ""));
+        return owner.isEmpty() && !GENERATED_KEY_ID.matcher(keyId).matches()
+                ? Claim.NONE
+                : new Claim(owner, keyId);
+    }
+
+    /// Like [#claim], for the value of an Authorization header.
+    public Claim claimBasic(String header) {
+        return basicPair(header).map(pair -> claim(pair.getFirst())).orElse(Claim.NONE);
+    }
+
+    /// Must be called before this instance is shared.
+    Users succeeding(Users previous) {
+        Stream.concat(
+                        previous.byKey.entrySet().stream()
+                                .map(key -> Map.entry(key.getKey(), key.getValue().name())),
+                        previous.formerOwners.entrySet().stream())
+                .filter(key -> !byKey.containsKey(key.getKey()))
+                .limit(FORMER_KEYS_MAX)
+                .forEach(key -> formerOwners.put(key.getKey(), key.getValue()));
+        return this;
+    }
+
     /// Returns the secret of each key id, for verifying signatures.
     public Map<String, String> secrets() {
         return Collections.unmodifiableMap(secrets);
@@ -129,13 +165,17 @@ public final class Users {
 
     /// Authenticates the value of an Authorization header: `Basic`, then `id:secret` in Base64.
     public Optional<User> authenticateBasic(String header) {
+        return basicPair(header).flatMap(pair -> authenticate(pair.getFirst(), pair.getLast()));
+    }
+
+    private static Optional<List<String>> basicPair(String header) {
         if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
             return Optional.empty();
         }
         try {
             byte[] decoded = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
             String[] pair = new String(decoded, StandardCharsets.UTF_8).split(":", 2);
-            return pair.length == 2 ? authenticate(pair[0], pair[1]) : Optional.empty();
+            return pair.length == 2 ? Optional.of(List.of(pair)) : Optional.empty();
         } catch (IllegalArgumentException notBase64) {
             return Optional.empty();
         }

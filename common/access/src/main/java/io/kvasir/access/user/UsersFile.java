@@ -95,7 +95,7 @@ public final class UsersFile implements AutoCloseable {
         try {
             String latest = read(file);
             if (!latest.equals(content)) {
-                current = load(latest);
+                current = load(latest).succeeding(current);
                 content = latest;
             }
             problem = "";

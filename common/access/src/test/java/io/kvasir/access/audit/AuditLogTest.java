@@ -13,6 +13,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -90,5 +91,26 @@ class AuditLogTest {
             log.record(event(Kind.READ, "t"));
         }
         assertThat(lost("read")).isEqualTo(1);
+    }
+
+    @Test
+    void shortensARequestThatWouldFillTheQueue() {
+        var request = Map.of("Policy", "x".repeat(AuditLog.QUEUED_CHARS_PER_KIND_MAX));
+        var event =
+                new AuditEvent(
+                        Kind.ADMINISTRATION,
+                        "ann",
+                        "",
+                        "",
+                        "grpc",
+                        "a",
+                        "t",
+                        "done",
+                        List.of(),
+                        request);
+
+        assertThat(event.toLine(Instant.EPOCH))
+                .contains("requestExcerpt", "Policy")
+                .hasSizeLessThan(5_000);
     }
 }

@@ -87,6 +87,29 @@ public final class Structure {
         return Optional.ofNullable(fraction(member)).map(seconds -> Math.round(seconds * 1000));
     }
 
+    /// Returns the members as maps, lists and scalars, without any attribute values.
+    public Map<String, Object> withoutItems() {
+        return plain(members);
+    }
+
+    private static Map<String, Object> plain(Map<?, ?> members) {
+        Map<String, Object> plain = new LinkedHashMap<>();
+        members.forEach((name, value) ->
+                plain(value).ifPresent(shown -> plain.put(name.toString(), shown)));
+        return plain;
+    }
+
+    private static Optional<Object> plain(@Nullable Object value) {
+        return switch (value) {
+            case Structure structure -> Optional.of(structure.withoutItems());
+            case Map<?, ?> map -> Optional.of(plain(map));
+            case List<?> list ->
+                    Optional.of(list.stream().flatMap(each -> plain(each).stream()).toList());
+            case String _, Number _, Boolean _ -> Optional.of(value);
+            case null, default -> Optional.empty();
+        };
+    }
+
     /// Returns a copy in which members with the suffix are named without it.
     public Structure withoutSuffix(String suffix) {
         Structure copy = new Structure(shape);

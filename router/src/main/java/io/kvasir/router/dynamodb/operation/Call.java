@@ -16,4 +16,9 @@ public record Call(
         String operation,
         CacheAge cacheAge,
         Guard guard,
-        Supplier<String> region) {}
+        Supplier<String> region) {
+    /// Returns the context of a part of this request that has an outcome of its own.
+    public Call part() {
+        return new Call(host, principal, operation, cacheAge, guard.part(), region);
+    }
+}

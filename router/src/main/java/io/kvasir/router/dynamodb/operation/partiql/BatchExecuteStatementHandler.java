@@ -23,6 +23,7 @@ import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.Guard;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetReply;
 import io.kvasir.routing.request.TransactWrite.Action;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// The handler of BatchExecuteStatement: concurrent statements with independent outcomes.
 record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte[]> {
@@ -122,13 +124,27 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
 
     /// Prepares all statements, then starts all, then awaits each.
     private List<Outcome> run(Call call, List<Read> statements, Caller by) {
-        List<Ready> ready = statements.stream().map(each -> ready(call, each)).toList();
+        List<Call> parts = statements.stream().map(_ -> call.part()).toList();
+        List<Ready> ready =
+                IntStream.range(0, parts.size())
+                        .mapToObj(i -> ready(parts.get(i), statements.get(i)))
+                        .toList();
         requireDistinct(ready);
         List<Supplier<Outcome>> started = new ArrayList<>();
-        for (Ready each : ready) {
-            started.add(each.start().apply(by));
+        for (int i = 0; i < parts.size(); i++) {
+            started.add(ready.get(i).start().apply(by.withGuard(parts.get(i).guard())));
         }
-        return started.stream().map(Supplier::get).toList();
+        List<Outcome> outcomes = started.stream().map(Supplier::get).toList();
+        for (int i = 0; i < parts.size(); i++) {
+            parts.get(i)
+                    .guard()
+                    .end(
+                            outcomes.get(i)
+                                    .error()
+                                    .map(error -> error.type().exceptionName())
+                                    .orElse(Guard.DONE));
+        }
+        return outcomes;
     }
 
     private static void requireDistinct(List<Ready> statements) {

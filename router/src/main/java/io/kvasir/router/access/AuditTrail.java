@@ -1,0 +1,129 @@
+package io.kvasir.router.access;
+
+import io.kvasir.access.audit.AuditEvent;
+import io.kvasir.access.audit.AuditLog;
+import io.kvasir.access.policy.Account;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.routing.Guard;
+import io.kvasir.routing.request.BatchWrite;
+import io.kvasir.routing.request.BatchWriteReply;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The audit events of one request. A denial is logged at once, and a grant when its outcome is
+/// known.
+final class AuditTrail {
+    private record Grant(Permission permission, Account account) {}
+
+    private final AuditLog log;
+    private final Origin origin;
+    private final String user;
+    private final String accessKeyId;
+    private final Queue<Grant> grants = new ConcurrentLinkedQueue<>();
+    private final Queue<AuditTrail> parts = new ConcurrentLinkedQueue<>();
+    private volatile Supplier<Map<String, ?>> parameters = Map::of;
+
+    /// A statement that has neither been granted nor denied, and may fail before that.
+    private volatile @Nullable Grant undecided;
+
+    AuditTrail(AuditLog log, Origin origin, String user, String accessKeyId) {
+        this.log = log;
+        this.origin = origin;
+        this.user = user;
+        this.accessKeyId = accessKeyId;
+    }
+
+    /// Returns the trail of a part of the request. It ends with this one at the latest.
+    AuditTrail part() {
+        AuditTrail part = new AuditTrail(log, origin, user, accessKeyId);
+        parts.add(part);
+        return part;
+    }
+
+    void parameters(Supplier<Map<String, ?>> ofRequest) {
+        parameters = ofRequest;
+    }
+
+    void attempted(Permission permission, Account account) {
+        undecided = new Grant(permission, account);
+    }
+
+    void granted(Permission permission, Account account) {
+        undecided = null;
+        if (log.records(permission.auditKind())) {
+            grants.add(new Grant(permission, account));
+        }
+    }
+
+    void denied(Permission permission, Account account) {
+        undecided = null;
+        write(
+                AuditEvent.Kind.DENIAL,
+                new Grant(permission, account),
+                ErrorCode.PERMISSION_DENIED.name(),
+                permission.partitionKeys());
+    }
+
+    void end(String outcome) {
+        @Nullable Grant failedEarly = undecided;
+        if (failedEarly != null) {
+            granted(failedEarly.permission, failedEarly.account);
+        }
+        for (Grant each = grants.poll(); each != null; each = grants.poll()) {
+            write(each.permission.auditKind(), each, outcome, each.permission.partitionKeys());
+        }
+        for (AuditTrail each = parts.poll(); each != null; each = parts.poll()) {
+            each.end(outcome);
+        }
+    }
+
+    /// Logs a line for each table and outcome. A table's grant has its keys in the batch's order.
+    void end(BatchWrite batch, BatchWriteReply reply) {
+        List<String> outcomes =
+                new ArrayList<>(Collections.nCopies(batch.entries().size(), Guard.DONE));
+        reply.unprocessed()
+                .forEach(each -> outcomes.set(each.index(), each.failure().code().name()));
+        while (grants.poll() instanceof Grant grant) {
+            Iterator<String> keys = grant.permission.partitionKeys().iterator();
+            Map<String, List<String>> keysByOutcome = new LinkedHashMap<>();
+            for (int i = 0; i < outcomes.size(); i++) {
+                if (grant.permission
+                        .resource()
+                        .table()
+                        .equals(Optional.of(batch.entries().get(i).table()))) {
+                    List<String> ofOutcome =
+                            keysByOutcome.computeIfAbsent(outcomes.get(i), _ -> new ArrayList<>());
+                    if (keys.hasNext()) {
+                        ofOutcome.add(keys.next());
+                    }
+                }
+            }
+            keysByOutcome.forEach((outcome, ofOutcome) ->
+                    write(AuditEvent.Kind.WRITE, grant, outcome, ofOutcome));
+        }
+    }
+
+    private void write(AuditEvent.Kind kind, Grant grant, String outcome, List<String> keys) {
+        log.record(
+                new AuditEvent(
+                        kind,
+                        user,
+                        accessKeyId,
+                        origin.peer().address(),
+                        origin.api(),
+                        grant.permission.action(),
+                        grant.permission.resource().arn(grant.account),
+                        outcome,
+                        keys,
+                        kind == AuditEvent.Kind.ADMINISTRATION ? parameters.get() : Map.of()));
+    }
+}

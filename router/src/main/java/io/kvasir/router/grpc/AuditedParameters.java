@@ -1,0 +1,44 @@
+package io.kvasir.router.grpc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.kvasir.proto.v1.AttributeValue;
+import io.kvasir.proto.v1.Item;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The conversion of a gRPC request for the audit log. It omits bytes and items, which hold keys
+/// and values.
+final class AuditedParameters {
+    private AuditedParameters() {}
+
+    static Map<String, Object> of(Message request) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        Map<FieldDescriptor, Object> present = request.getAllFields();
+        for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
+            // Such a flag is absent when it switches something off.
+            boolean isFlag =
+                    field.getJavaType() == FieldDescriptor.JavaType.BOOLEAN && !field.hasPresence();
+            if (isFlag || present.containsKey(field)) {
+                plain(request.getField(field))
+                        .ifPresent(value -> fields.put(field.getName(), value));
+            }
+        }
+        return fields;
+    }
+
+    private static Optional<Object> plain(Object value) {
+        return switch (value) {
+            case ByteString _, Item _, AttributeValue _ -> Optional.empty();
+            case Message message -> Optional.of(of(message));
+            case List<?> list ->
+                    Optional.of(list.stream().flatMap(each -> plain(each).stream()).toList());
+            case EnumValueDescriptor constant -> Optional.of(constant.getName());
+            default -> Optional.of(value);
+        };
+    }
+}
