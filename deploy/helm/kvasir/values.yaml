@@ -36,8 +36,6 @@ users:
   secret: ""
   # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: the user of `helm test` and of commands in a router's pod.
   commandSecret: ""
-  # Permits an upgrade that turns authentication off, by dropping `secret` or `routers.credentialsSecret`.
-  allowRemoval: false
 
 controlPlane:
   # 3, or 1 for trials. It cannot change after the installation.
@@ -177,6 +175,9 @@ networkPolicy:
   enabled: true
   clients: []
   monitoring: []
+
+# Permits an upgrade that turns authentication off, by dropping `users.secret` or `routers.credentialsSecret`.
+allowRemovingAuthentication: false
 
 # Makes the API server reject a `kubectl scale`, `kubectl rollout restart` or `helm rollback` that could cost a quorum. Requires
 # Kubernetes 1.30, and permission to create a ValidatingAdmissionPolicy, which is cluster-wide.

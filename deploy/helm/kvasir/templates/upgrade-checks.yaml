@@ -60,7 +60,7 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
 {{- end }}
 
 {{- /* An upgrade without the previous values resets them. */}}
-{{- if not (or (include "kvasir.security" . | fromJson).users (.Values.users | default dict).allowRemoval) }}
+{{- if not (or (include "kvasir.security" . | fromJson).users .Values.allowRemovingAuthentication) }}
   {{- with lookup "apps/v1" "Deployment" $namespace (include "kvasir.name" (dict "root" $ "part" "router")) }}
     {{- range (first .spec.template.spec.containers).args }}
       {{- $dropped := "" }}
@@ -70,7 +70,7 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
         {{- $dropped = "routers.credentialsSecret" }}
       {{- end }}
       {{- if $dropped }}
-        {{- fail (printf "%s cannot be dropped: that lets every caller read and change all data. Keep it, for example with --reuse-values, or set users.allowRemoval=true." $dropped) }}
+        {{- fail (printf "%s cannot be dropped: that lets every caller read and change all data. Keep it, for example with --reuse-values, or set allowRemovingAuthentication=true." $dropped) }}
       {{- end }}
     {{- end }}
   {{- end }}

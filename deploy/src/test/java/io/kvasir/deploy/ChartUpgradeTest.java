@@ -132,7 +132,7 @@ class ChartUpgradeTest {
                 "{nodes: {replicas: 5}, routers: {credentialsSecret: keys}}",
                 "users.secret cannot be dropped");
         assertAccepted("{nodes: {replicas: 5}, users: {secret: users}}");
-        assertAccepted("{nodes: {replicas: 5}, users: {allowRemoval: true}}");
+        assertAccepted("{nodes: {replicas: 5}, allowRemovingAuthentication: true}");
     }
 
     @Test

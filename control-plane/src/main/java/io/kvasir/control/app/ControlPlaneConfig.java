@@ -132,6 +132,7 @@ public record ControlPlaneConfig(
     ///
     /// @throws SettingsException if a setting is invalid
     public static ControlPlaneConfig from(Settings settings) {
+        settings.rejectBlank("users");
         int replicationFactor = settings.integer("replication-factor", 3, 1, 7);
         return new ControlPlaneConfig(
                 settings.text("id", "cp1"),
@@ -152,7 +153,7 @@ public record ControlPlaneConfig(
                 Enforcement.parse(
                         "setting enforce-capacity", settings.text("enforce-capacity", "off")),
                 TlsConfig.forMember(settings),
-                settings.protectingPath("users"),
+                settings.optionalPath("users"),
                 settings.optionalPath("audit-file"),
                 new ZonePolicy(
                         settings.list("regions", List.of()), settings.text("leader-zone", "")),

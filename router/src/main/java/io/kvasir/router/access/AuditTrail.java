@@ -91,8 +91,9 @@ final class AuditTrail {
         List<String> outcomes =
                 new ArrayList<>(Collections.nCopies(batch.entries().size(), Guard.DONE));
         reply.unprocessed()
-                .forEach(each -> outcomes.set(each.index(), each.failure().code().name()));
-        while (grants.poll() instanceof Grant grant) {
+                .forEach(failed -> outcomes.set(failed.index(), failed.failure().code().name()));
+        for (Grant each = grants.poll(); each != null; each = grants.poll()) {
+            Grant grant = each;
             Iterator<String> keys = grant.permission.partitionKeys().iterator();
             Map<String, List<String>> keysByOutcome = new LinkedHashMap<>();
             for (int i = 0; i < outcomes.size(); i++) {

@@ -17,11 +17,11 @@ public record DynamoDbConfig(String region, String account, Optional<Path> crede
                     TableArn.DEFAULT.region(), TableArn.DEFAULT.account(), Optional.empty());
 
     static DynamoDbConfig from(Settings settings) {
-        Optional<Path> credentials = settings.protectingPath("dynamodb-credentials");
+        String credentials = settings.text("dynamodb-credentials", "");
         return new DynamoDbConfig(
                 settings.text("dynamodb-region", DEFAULT.region()),
                 settings.text("dynamodb-account", DEFAULT.account()),
-                credentials);
+                credentials.isEmpty() ? Optional.empty() : Optional.of(Path.of(credentials)));
     }
 
     TableArn arn() {

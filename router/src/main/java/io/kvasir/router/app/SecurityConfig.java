@@ -24,9 +24,11 @@ public record SecurityConfig(
                     TlsConfig.OFF, Optional.empty(), AuditLevel.OFF, Optional.empty(), false);
 
     static SecurityConfig from(Settings settings) {
+        settings.rejectBlank("users");
+        settings.rejectBlank("dynamodb-credentials");
         return new SecurityConfig(
                 TlsConfig.forRouter(settings),
-                settings.protectingPath("users"),
+                settings.optionalPath("users"),
                 settings.choice("audit", AuditLevel.OFF, List.of(AuditLevel.values())),
                 settings.optionalPath("audit-file"),
                 settings.flag("encrypted-volumes", false));

@@ -356,6 +356,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
         } catch (RequestFailedException e) {
             throw ErrorMapping.exception(e.failure());
         }
+        guard.auditParameters(input::withoutItems);
         return CompletableFuture.completedFuture(
                         new Call(host, principal, operation.name(), cacheAge, guard, region))
                 .thenCompose(call -> operations.handle(operation, input, body, call))

@@ -112,9 +112,6 @@ public final class Operations {
     /// Authorizes and executes a request, here or in the region that it is signed for.
     CompletableFuture<byte[]> handle(
             Operation operation, Structure request, Bytes body, Call call) {
-        if (call.guard() instanceof RequestGuard guard) {
-            guard.auditParameters(request::withoutItems);
-        }
         Optional<byte[]> forwarded =
                 operation.blocks()
                         ? regional.flatMap(calls -> calls.forward(operation, request, body, call))

@@ -196,8 +196,14 @@ class AuthorizationTest {
 
     /// Without the requests that an action and a table do not describe.
     static Stream<Row> plain() {
-        return all().filter(row ->
-                !row.action().equals("ListTagsOfResource") && !row.request().contains("EXISTS"));
+        return Stream.concat(
+                        keyed(),
+                        OTHERS.lines()
+                                .map(Row::parse)
+                                .filter(row -> row.operation().equals(row.action())))
+                .filter(row ->
+                        !row.action().equals("ListTagsOfResource")
+                                && !row.request().contains("EXISTS"));
     }
 
     /// The offline check gets the resource as a user would type it: the table, its index or none.

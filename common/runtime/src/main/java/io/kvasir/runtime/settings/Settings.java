@@ -122,9 +122,10 @@ public final class Settings {
                 text -> text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text)));
     }
 
-    /// Like [#optionalPath], for a file without which a protection is off. A blank value is
-    /// rejected, because it is what an unset template variable leaves.
-    public Optional<Path> protectingPath(String key) {
+    /// For a file without which a protection is off: an unset template variable leaves a blank.
+    ///
+    /// @throws SettingsException if the setting is given, but blank
+    public void rejectBlank(String key) {
         Given found = find(key, "");
         if (found.value().isBlank() && !found.source().equals(DEFAULT_SOURCE)) {
             throw new SettingsException(
@@ -134,7 +135,6 @@ public final class Settings {
                             + found.source()
                             + "); name a file, or remove the setting to run without one");
         }
-        return optionalPath(key);
     }
 
     /// One of the allowed constants, written in lower case.
