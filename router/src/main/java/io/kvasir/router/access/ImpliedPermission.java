@@ -31,6 +31,11 @@ record ImpliedPermission(Permission permission, Need need) {
     static List<ImpliedPermission> of(Permission permission, Supplier<Stream<TableName>> tables) {
         Resource resource = permission.resource();
         Optional<TableName> table = resource.table();
+        // Nearly all requests end here.
+        if (permission.action().startsWith("dynamodb:")
+                && table.filter(name -> SystemTableNames.contains(name.value())).isEmpty()) {
+            return List.of();
+        }
         Stream<ImpliedPermission> ofAction =
                 switch (permission.action()) {
                     case "kvasir:ListHotKeys" ->

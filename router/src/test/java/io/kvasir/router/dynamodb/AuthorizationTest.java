@@ -8,16 +8,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Deadline;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.policy.Account;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailure;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.OfflineCheck;
+import io.kvasir.router.access.Origin;
+import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
+import io.kvasir.router.http.Peer;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.PageOptions;
 import io.kvasir.routing.request.Scan;
+import io.kvasir.routing.request.WriteOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -493,5 +502,30 @@ class AuthorizationTest {
                         "dynamodb:PartiQLUpdate ConditionalCheckFailedException",
                         "dynamodb:PartiQLInsert done",
                         "dynamodb:PartiQLDelete ValidationException");
+    }
+
+    @Test
+    void auditsAFailedWriteOfARestoreThatSucceeds() throws IOException {
+        MemoryCluster cluster = table.endpoint().cluster();
+        RequestGuard guard =
+                table.control(cluster)
+                        .begin(
+                                new Origin("grpc", "RestoreItems", new Peer("127.0.0.1", true)),
+                                "root",
+                                "TOTAL");
+        Item key = Item.of("a", AttributeValue.of("ann")).with("b", AttributeValue.of("1"));
+        cluster.failNext(RequestFailure.of(ErrorCode.CONDITION_FAILED, "changed since"));
+
+        assertThat(
+                        AccessControl.guard(cluster)
+                                .delete(
+                                        new DeleteItem(
+                                                new TableName("tab"), key, WriteOptions.DEFAULT),
+                                        guard.caller(Deadline.after(1, TimeUnit.MINUTES))))
+                .failsWithin(Duration.ofMinutes(1));
+        guard.end("done");
+
+        assertThat(table.auditLines().getLast().toString())
+                .contains("DeleteItem", "CONDITION_FAILED");
     }
 }

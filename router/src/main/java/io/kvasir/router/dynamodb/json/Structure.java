@@ -105,7 +105,7 @@ public final class Structure {
             case Map<?, ?> map -> Optional.of(plain(map));
             case List<?> list ->
                     Optional.of(list.stream().flatMap(each -> plain(each).stream()).toList());
-            case String _, Number _, Boolean _ -> Optional.of(value);
+            case String _, Number _, Boolean _ -> Optional.ofNullable(value);
             case null, default -> Optional.empty();
         };
     }
