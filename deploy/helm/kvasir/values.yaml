@@ -170,11 +170,16 @@ dashboard:
   enabled: false
   labels: {}
 
-# Only this release's pods can reach the internal ports, and only pods in this namespace can reach the routers.
-# `clients` lists additional NetworkPolicy peers that may use the routers.
+# Only this release's pods can reach the internal ports, and only pods in this namespace can reach the routers and the console.
+# `clients` lists additional NetworkPolicy peers that may use the routers. `monitoring` lists those that may reach the console and
+# the control planes' metrics, which share a port: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
 networkPolicy:
   enabled: true
   clients: []
+  monitoring: []
+
+# Permits an upgrade that turns authentication off, by dropping `users.secret` or `routers.credentialsSecret`.
+allowRemovingAuthentication: false
 
 # Makes the API server reject a `kubectl scale`, `kubectl rollout restart` or `helm rollback` that could cost a quorum. Requires
 # Kubernetes 1.30, and permission to create a ValidatingAdmissionPolicy, which is cluster-wide.

@@ -132,6 +132,7 @@ public record ControlPlaneConfig(
     ///
     /// @throws SettingsException if a setting is invalid
     public static ControlPlaneConfig from(Settings settings) {
+        settings.rejectBlank("users");
         int replicationFactor = settings.integer("replication-factor", 3, 1, 7);
         return new ControlPlaneConfig(
                 settings.text("id", "cp1"),

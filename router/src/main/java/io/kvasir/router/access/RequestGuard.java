@@ -1,7 +1,6 @@
 package io.kvasir.router.access;
 
 import io.grpc.Deadline;
-import io.kvasir.access.audit.AuditEvent;
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.ConditionKey;
@@ -12,12 +11,19 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.expression.partiql.Statement;
+import io.kvasir.model.table.Index;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.Guard;
+import io.kvasir.routing.request.BatchWrite;
+import io.kvasir.routing.request.BatchWriteReply;
+import io.kvasir.streams.group.GroupName;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -25,9 +31,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
-/// The authorization and audit trail of one request. A denial is audited at once, and thrown as a
+/// The authorization of one request, which it reports to its [AuditTrail]. A denial is thrown as a
 /// `RequestFailedException` with PERMISSION_DENIED. No decision reads an item.
 public final class RequestGuard implements Guard {
     private static final Set<String> STATEMENT_OPERATIONS =
@@ -44,12 +51,9 @@ public final class RequestGuard implements Guard {
     /// Present if this guard decides about a replica in another region.
     private final Optional<Remote> remote;
 
-    /// The granted permissions that `end` will audit.
-    private final Queue<Grant> audited;
+    private final AuditTrail trail;
 
     private final Queue<Permission> grantedSelects = new ConcurrentLinkedQueue<>();
-
-    private record Grant(Permission permission, Account account) {}
 
     /// @param local the guard of the same request in this region
     private record Remote(RequestGuard local, Supplier<Table> replica) {}
@@ -68,18 +72,20 @@ public final class RequestGuard implements Guard {
         this.returnedCapacity = returnedCapacity;
         this.account = control.account;
         this.remote = Optional.empty();
-        this.audited = new ConcurrentLinkedQueue<>();
+        this.trail =
+                new AuditTrail(control.audit, origin, user.map(User::name).orElse(""), accessKeyId);
     }
 
-    private RequestGuard(RequestGuard local, String region, Supplier<Table> replica) {
+    private RequestGuard(
+            RequestGuard local, Account account, Optional<Remote> remote, AuditTrail trail) {
         this.control = local.control;
         this.origin = local.origin;
         this.accessKeyId = local.accessKeyId;
         this.user = local.user;
         this.returnedCapacity = local.returnedCapacity;
-        this.account = new Account(region, local.account.id());
-        this.remote = Optional.of(new Remote(local, replica));
-        this.audited = local.audited;
+        this.account = account;
+        this.remote = remote;
+        this.trail = trail;
     }
 
     /// Returns a guard that decides by the ARN, tags and policy of a table's replica in another
@@ -87,7 +93,22 @@ public final class RequestGuard implements Guard {
     ///
     /// @param replica called for each permission, and only if the router has users
     public RequestGuard inRegion(String region, Supplier<Table> replica) {
-        return new RequestGuard(this, region, replica);
+        return new RequestGuard(
+                this,
+                new Account(region, account.id()),
+                Optional.of(new Remote(this, replica)),
+                trail);
+    }
+
+    @Override
+    public RequestGuard part() {
+        return new RequestGuard(this, account, remote, trail.part());
+    }
+
+    /// @param parameters those of the request, without keys or values; read only if the request is
+    ///   audited as administration
+    public void auditParameters(Supplier<Map<String, ?>> parameters) {
+        trail.parameters(parameters);
     }
 
     public Caller caller(Deadline deadline) {
@@ -140,6 +161,53 @@ public final class RequestGuard implements Guard {
         return denial(permission, cached(permission)).isEmpty();
     }
 
+    /// Requires that the caller may move a consumer group's position, and thereby keep changes from
+    /// its other members: as a writer of the table, or of the group's items in `kvasir.groups`.
+    public void requireMemberOf(GroupName group) {
+        Permission position =
+                Permission.dynamoDb("PutItem", Resource.of(SystemTableNames.GROUPS))
+                        .onKeys(List.of(group.key()));
+        Optional<Table> groups = cached(position);
+        Resource.Resolved resource = position.resource().resolve(groups).getFirst();
+        if (allows(Permission.dynamoDb("PutItem", Resource.of(group.table())).onAllKeys())) {
+            requireNotDenied(position, groups);
+        } else {
+            denial(position, resource, resource.policy().map(control::parsed))
+                    .ifPresent(message -> {
+                        throw denied(position, message);
+                    });
+        }
+        trail.granted(position, account);
+    }
+
+    /// The keyspaces of the tables and global indexes whose keys the caller may see.
+    public IntPredicate readableKeyspaces() {
+        Map<Integer, Boolean> readable = new HashMap<>();
+        for (Table table : control.tables.cached()) {
+            Resource resource = Resource.of(table.name());
+            boolean isReadable = allows(Permission.dynamoDb("Scan", resource).onAllData());
+            readable.put(table.keyspace().value(), isReadable);
+            table.indexes().stream()
+                    .filter(Index::isGlobal)
+                    .forEach(index ->
+                            readable.put(
+                                    index.keyspace().value(),
+                                    isReadable
+                                            && allows(
+                                                    Permission.dynamoDb(
+                                                                    "Scan",
+                                                                    resource.index(
+                                                                            Optional.of(
+                                                                                    index.name())))
+                                                            .onAllData())));
+        }
+        // A boundary outlives its table.
+        boolean ofDeleted =
+                !readable.containsValue(false)
+                        && allows(Permission.dynamoDb("Scan", Resource.TABLES).onAllData());
+        return keyspace -> readable.getOrDefault(keyspace, ofDeleted);
+    }
+
     /// Returns the denial of an operation that has no access rule.
     public RequestFailedException withoutRule() {
         return denied(
@@ -147,18 +215,20 @@ public final class RequestGuard implements Guard {
                 origin.operation() + " has no access rule");
     }
 
-    /// Audits the granted permissions.
-    ///
-    /// @param outcome `done`, or the name of the error
+    @Override
     public void end(String outcome) {
-        for (Grant each = audited.poll(); each != null; each = audited.poll()) {
-            audit(each.permission.auditKind(), each, outcome);
-        }
+        trail.end(outcome);
+    }
+
+    /// Audits the outcome of each write of a batch.
+    void end(BatchWrite batch, BatchWriteReply reply) {
+        trail.end(batch, reply);
     }
 
     @Override
     public Table authorize(Statement statement, TableName name, Supplier<Table> lookup) {
         Permission permission = ItemPermissions.ofStatement(statement, name);
+        trail.attempted(permission, account);
         precheck(permission);
         Table table = lookup.get();
         // The data plane authorizes the other statements, which each become one write.
@@ -168,6 +238,11 @@ public final class RequestGuard implements Guard {
             grantedSelects.add(exact);
         }
         return table;
+    }
+
+    /// Whether the request succeeds even if some of its item requests fail.
+    boolean hasSeparateOutcomes() {
+        return origin.operation().equals("RestoreItems");
     }
 
     boolean isStatement() {
@@ -271,9 +346,7 @@ public final class RequestGuard implements Guard {
 
     void grant(Permission permission, Optional<Table> table) {
         check(permission, table);
-        if (control.audit.records(permission.auditKind())) {
-            audited.add(new Grant(permission, account));
-        }
+        trail.granted(permission, account);
     }
 
     void check(Permission permission, Optional<Table> table) {
@@ -295,6 +368,25 @@ public final class RequestGuard implements Guard {
                     denial(permission, resource, resource.policy().map(control::parsed));
             if (denial.isPresent()) {
                 return denial;
+            }
+        }
+        return user.isEmpty() ? Optional.empty() : impliedDenial(permission);
+    }
+
+    private Optional<String> impliedDenial(Permission permission) {
+        for (ImpliedPermission implied :
+                ImpliedPermission.of(
+                        permission, () -> control.tables.cached().stream().map(Table::name))) {
+            Permission other = implied.permission();
+            for (Resource.Resolved resource : other.resource().resolve(cached(other))) {
+                Optional<Policy> policy =
+                        resource.policy()
+                                .filter(_ ->
+                                        implied.need() != ImpliedPermission.Need.NOT_DENIED_TO_USER)
+                                .map(control::parsed);
+                if (decide(other, resource, policy).filter(implied::isViolatedBy).isPresent()) {
+                    return denial(other, resource, policy);
+                }
             }
         }
         return Optional.empty();
@@ -332,25 +424,7 @@ public final class RequestGuard implements Guard {
     }
 
     private RequestFailedException denied(Permission permission, String message) {
-        audit(
-                AuditEvent.Kind.DENIAL,
-                new Grant(permission, account),
-                ErrorCode.PERMISSION_DENIED.name());
+        trail.denied(permission, account);
         return new RequestFailedException(ErrorCode.PERMISSION_DENIED, message);
-    }
-
-    private void audit(AuditEvent.Kind kind, Grant grant, String outcome) {
-        Permission permission = grant.permission;
-        control.audit.record(
-                new AuditEvent(
-                        kind,
-                        user.map(User::name).orElse(""),
-                        accessKeyId,
-                        origin.peer().address(),
-                        origin.api(),
-                        permission.action(),
-                        permission.resource().arn(grant.account),
-                        outcome,
-                        permission.partitionKeys()));
     }
 }

@@ -24,6 +24,8 @@ public record SecurityConfig(
                     TlsConfig.OFF, Optional.empty(), AuditLevel.OFF, Optional.empty(), false);
 
     static SecurityConfig from(Settings settings) {
+        settings.rejectBlank("users");
+        settings.rejectBlank("dynamodb-credentials");
         return new SecurityConfig(
                 TlsConfig.forRouter(settings),
                 settings.optionalPath("users"),

@@ -297,7 +297,9 @@ public final class DynamoDbEndpoint implements HttpHandler {
             case AuthResult.Rejected(AuthResult.Reason reason, String message) -> {
                 access.ifPresent(control ->
                         control.auditRejection(
-                                origin(request, operation), type(reason).exceptionName()));
+                                origin(request, operation),
+                                Authenticator.accessKeyId(request),
+                                type(reason).exceptionName()));
                 throw DynamoDbException.of(type(reason), message);
             }
         };
@@ -357,6 +359,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
                     ? DynamoDbException.of(DynamoDbErrorType.EXPIRED_TOKEN, e.failure().message())
                     : ErrorMapping.exception(e.failure());
         }
+        guard.auditParameters(input::withoutItems);
         return CompletableFuture.completedFuture(
                         new Call(host, principal, operation.name(), cacheAge, guard, region))
                 .thenCompose(call -> operations.handle(operation, input, body, call))
