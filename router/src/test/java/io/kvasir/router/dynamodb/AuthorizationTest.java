@@ -8,8 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Deadline;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.policy.Account;
-import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
@@ -514,13 +512,12 @@ class AuthorizationTest {
                                 "root",
                                 "TOTAL");
         Item key = Item.of("a", AttributeValue.of("ann")).with("b", AttributeValue.of("1"));
-        cluster.failNext(RequestFailure.of(ErrorCode.CONDITION_FAILED, "changed since"));
+        WriteOptions ifExists = WriteOptions.DEFAULT.withCondition("attribute_exists(c)");
 
         assertThat(
                         AccessControl.guard(cluster)
                                 .delete(
-                                        new DeleteItem(
-                                                new TableName("tab"), key, WriteOptions.DEFAULT),
+                                        new DeleteItem(new TableName("tab"), key, ifExists),
                                         guard.caller(Deadline.after(1, TimeUnit.MINUTES))))
                 .failsWithin(Duration.ofMinutes(1));
         guard.end("done");
