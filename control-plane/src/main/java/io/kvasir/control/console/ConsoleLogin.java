@@ -224,19 +224,27 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
                 Optional.empty());
     }
 
+    /// @param user empty if the caller is not authenticated
     private Optional<Page> reject(Page.Request request, String user, LoginPage page) {
+        Users current = users.current();
+        Optional<SingleSignOn> signOn = signOn(current);
+        Users.Claim claim =
+                signOn.filter(_ -> !request.path().equals(Console.LOGIN))
+                        .flatMap(sso -> sso.credentials(request))
+                        .map(session -> current.claim(session.accessKeyId()))
+                        .orElseGet(() -> current.claimBasic(request.header("authorization")));
         audit.record(
                 new AuditEvent(
                         AuditEvent.Kind.DENIAL,
-                        user,
-                        "",
+                        user.isEmpty() ? claim.user() : user,
+                        claim.keyId(),
                         request.peer().getHostAddress(),
                         "console",
                         Actions.VIEW_CONSOLE,
                         "*",
                         page.code().name(),
                         List.of()));
-        return Optional.of(page.render(request, signOn(users.current())));
+        return Optional.of(page.render(request, signOn));
     }
 
     @Override

@@ -81,9 +81,13 @@ record SingleSignOn(CodeFlow flow, Sessions sessions, IdentityTokens tokens, Sec
         return read(request, SESSION_COOKIE).isPresent();
     }
 
+    /// Returns the content of the session cookie, unverified.
+    Optional<SessionCredentials> credentials(Page.Request request) {
+        return read(request, SESSION_COOKIE).flatMap(SessionCredentials::decode);
+    }
+
     Session session(Page.Request request, Instant now) {
-        return read(request, SESSION_COOKIE)
-                .flatMap(SessionCredentials::decode)
+        return credentials(request)
                 .map(credentials -> sessions.authenticate(credentials, now))
                 .orElseThrow(() ->
                         new TokenException(

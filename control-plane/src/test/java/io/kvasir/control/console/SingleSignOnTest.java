@@ -187,6 +187,11 @@ class SingleSignOnTest {
         shows(get("/console/"), 403, "<html", "the session was revoked");
         headers.remove("accept");
         shows(get("/console/api/cluster"), 403, "\"code\":\"UNAUTHENTICATED\"");
+        assertThat(lastAudited()).contains("denial", "\"accessKeyId\":\"KVST");
+    }
+
+    private String lastAudited() throws IOException {
+        return Files.readAllLines(directory.resolve("audit")).getLast();
     }
 
     @Test
@@ -205,6 +210,7 @@ class SingleSignOnTest {
         useKey("app");
         shows(get("/console/"), 403, "Access denied", "kvasir:ViewConsole", "/console/login?key");
         assertThat(get("/console/login?key").headers()).containsKey("WWW-Authenticate");
+        assertThat(lastAudited()).contains("\"user\":\"app\",\"accessKeyId\":\"app\"");
         useKey("removed");
         headers.remove("accept");
         shows(get("/console/api/cluster"), 401, "\"code\":\"UNAUTHENTICATED\"");

@@ -111,29 +111,28 @@ public final class AccessControl {
         return principals.isPresent() && SessionCredentials.isKeyId(accessKeyId)
                 ? beginSession(
                         origin,
+                        accessKeyId,
                         sessions -> sessions.resolve(accessKeyId, sessionToken, clock.instant()),
                         returnedCapacity)
                 : begin(origin, accessKeyId, returnedCapacity);
     }
 
     private RequestGuard beginSession(
-            Origin origin, Function<Sessions, Session> verify, String returnedCapacity) {
+            Origin origin,
+            String accessKeyId,
+            Function<Sessions, Session> verify,
+            String returnedCapacity) {
         Session session;
         try {
             session = verify.apply(principals.orElseThrow().users().sessions());
         } catch (TokenException e) {
-            auditRejection(origin, e.code().name());
+            auditRejection(origin, accessKeyId, e.code().name());
             throw e.reason() == TokenException.Reason.EXPIRED
                     ? SESSION_EXPIRED.toException()
                     : new RequestFailedException(e.code(), e.getMessage());
         }
         User user = new User(session.identity(), List.of());
-        return new RequestGuard(
-                this,
-                origin,
-                session.credentials().accessKeyId(),
-                Optional.of(user),
-                returnedCapacity);
+        return new RequestGuard(this, origin, accessKeyId, Optional.of(user), returnedCapacity);
     }
 
     /// Begins a gRPC request, which always returns its consumed capacity.
@@ -144,14 +143,16 @@ public final class AccessControl {
         String accessKeyId = "";
         if (authorization != null && principals.isPresent()) {
             if (!origin.peer().isSecure()) {
-                throw unauthenticated(
-                        origin,
+                auditRejection(origin, authorization, ErrorCode.UNAUTHENTICATED.name());
+                throw new RequestFailedException(
+                        ErrorCode.UNAUTHENTICATED,
                         "credentials are accepted only over TLS; enable TLS in the client and client-tls on the router");
             }
             Optional<SessionCredentials> session = SessionCredentials.ofHeader(authorization);
             if (session.isPresent()) {
                 return beginSession(
                         origin,
+                        session.get().accessKeyId(),
                         sessions -> sessions.authenticate(session.get(), clock.instant()),
                         "TOTAL");
             }
@@ -162,11 +163,6 @@ public final class AccessControl {
                             .orElseThrow(() -> invalidKey(origin, authorization));
         }
         return begin(origin, accessKeyId, "TOTAL");
-    }
-
-    /// Audits a failed authentication that names no key.
-    public void auditRejection(Origin origin, String outcome) {
-        auditRejection(origin, "", outcome);
     }
 
     /// Audits a failed authentication.
@@ -192,11 +188,6 @@ public final class AccessControl {
         auditRejection(origin, credential, ErrorCode.UNAUTHENTICATED.name());
         return new RequestFailedException(
                 ErrorCode.UNAUTHENTICATED, "the access key id or its secret is invalid");
-    }
-
-    private RequestFailedException unauthenticated(Origin origin, String message) {
-        auditRejection(origin, ErrorCode.UNAUTHENTICATED.name());
-        return new RequestFailedException(ErrorCode.UNAUTHENTICATED, message);
     }
 
     Policy parsed(ResourcePolicy stored) {

@@ -141,13 +141,13 @@ public final class RoleAccess {
                             .orElseThrow(() -> denied("the access key was removed"))
                             .identity();
         } catch (TokenException e) {
-            auditRejection(origin, e.code().name());
+            auditRejection(origin, accessKeyId, e.code().name());
             throw e;
         }
     }
 
-    public void auditRejection(Origin origin, String outcome) {
-        control().auditRejection(origin, outcome);
+    public void auditRejection(Origin origin, String accessKeyId, String outcome) {
+        control().auditRejection(origin, accessKeyId, outcome);
     }
 
     /// Runs a step of a request for a session, if the connection can keep its secrets.
@@ -192,7 +192,8 @@ public final class RoleAccess {
                                 "sts:" + origin.operation(),
                                 account().roleArn(request.role()),
                                 outcome,
-                                List.of()));
+                                List.of(),
+                                Map.of("RoleSessionName", request.name())));
     }
 
     private static TokenException denied(String message) {

@@ -161,7 +161,7 @@ public record StsEndpoint(
                         case INVALID_SIGNATURE -> "SignatureDoesNotMatch";
                         case UNKNOWN_CLIENT -> "InvalidClientTokenId";
                     };
-            roles.auditRejection(origin, code);
+            roles.auditRejection(origin, Authenticator.accessKeyId(request), code);
             return error(403, code, rejected.message());
         }
         String keyId = ((AuthResult.Authenticated) result).accessKeyId();

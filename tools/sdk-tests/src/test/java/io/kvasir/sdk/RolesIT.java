@@ -162,7 +162,9 @@ class RolesIT {
                     .isThrownBy(client::listTables);
         }
         await().atMost(TIMEOUT)
-                .until(() -> audited(session.accessKeyId(), "\"user\":\"pod\"") == 1);
+                .until(() ->
+                        audited("audit", session.accessKeyId(), "\"user\":\"pod\"", "\"web\"")
+                                == 1);
         assertThat(directory.resolve("audit"))
                 .content()
                 .doesNotContain(session.secretAccessKey(), session.sessionToken());
@@ -200,15 +202,50 @@ class RolesIT {
         try (StsClient sts = sts(AwsBasicCredentials.create("ops", "mistyped"))) {
             fails(() -> assume(sts), "SignatureDoesNotMatch");
         }
+        await().atMost(TIMEOUT)
+                .until(() -> audited("audit", "\"ops\"", "SignatureDoesNotMatch") > 0);
+    }
+
+    @Test
+    void resourcePolicyOfATableBindsSessions() {
+        String policy =
+                """
+                {"Statement": {"Effect": "Deny", "Principal": {"AWS": "%sshop"}, "Action": "dynamodb:PutItem", "Resource": "*"}}
+                """
+                        .formatted(ROLE);
+        PutItem put = PutItem.into("Locked", Item.of("id", AttributeValue.of("a")));
+        try (DynamoDbClient sdk = dynamoDb(AwsBasicCredentials.create("admin", SECRET));
+                KvasirClient admin = client().credentials("admin", SECRET).build();
+                KvasirClient shop = client(assume("shop", issuer.token(Instant.now(), POD)))) {
+            admin.createTable("Locked", KeySchema.of("id", KeyType.S));
+            shop.put(put);
+            String arn =
+                    sdk.describeTable(request -> request.tableName("Locked")).table().tableArn();
+            sdk.putResourcePolicy(request -> request.resourceArn(arn).policy(policy));
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThatExceptionOfType(AccessDeniedException.class)
+                                    .isThrownBy(() -> shop.put(put)));
+            admin.put(put);
+        }
     }
 
     @Test
     void removingARoleRevokesItsSessions() throws IOException {
-        try (DynamoDbClient sdk = dynamoDb(assume("retired", issuer.token(Instant.now(), POD)))) {
+        AwsSessionCredentials session = assume("retired", issuer.token(Instant.now(), POD));
+        try (DynamoDbClient sdk = dynamoDb(session);
+                KvasirClient client = client(session)) {
             sdk.listTables();
             write("users", Files.readString(directory.resolve("users")).replace("retired", "new"));
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> fails(sdk::listTables, "UnrecognizedClientException"));
+            assertThatExceptionOfType(UnauthenticatedException.class)
+                    .isThrownBy(client::listTables);
+        }
+        for (String api : List.of("\"dynamodb\"", "\"grpc\"")) {
+            await().atMost(TIMEOUT)
+                    .until(() -> audited("second-audit", "denial", session.accessKeyId(), api) > 0);
         }
     }
 
@@ -309,8 +346,8 @@ class RolesIT {
         return Files.move(next, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static long audited(String... texts) throws IOException {
-        return Files.readAllLines(directory.resolve("audit")).stream()
+    private static long audited(String log, String... texts) throws IOException {
+        return Files.readAllLines(directory.resolve(log)).stream()
                 .filter(line -> List.of(texts).stream().allMatch(line::contains))
                 .count();
     }

@@ -6,6 +6,7 @@ import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.role.Role;
 import io.kvasir.access.role.Roles;
+import io.kvasir.access.role.SessionCredentials;
 import io.kvasir.access.role.Sessions;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -150,9 +151,9 @@ public final class Users {
     /// Identifies a current or revoked key. Other text is dropped, as it may be a misplaced secret.
     public Claim claim(String keyId) {
         String owner = byKey(keyId).map(User::name).orElse(formerOwners.getOrDefault(keyId, ""));
-        return owner.isEmpty() && !GENERATED_KEY_ID.matcher(keyId).matches()
-                ? Claim.NONE
-                : new Claim(owner, keyId);
+        boolean isGenerated =
+                GENERATED_KEY_ID.matcher(keyId).matches() || SessionCredentials.isKeyId(keyId);
+        return owner.isEmpty() && !isGenerated ? Claim.NONE : new Claim(owner, keyId);
     }
 
     /// Like [#claim], for the value of an Authorization header.
