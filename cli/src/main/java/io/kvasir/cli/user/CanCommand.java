@@ -6,6 +6,7 @@ import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.Decision;
 import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.access.role.Role;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
@@ -35,9 +36,14 @@ import picocli.CommandLine.Parameters;
         description = "Explain whether a user may perform an action. Exits with 1 if not.",
         mixinStandardHelpOptions = true)
 public final class CanCommand implements Callable<Integer> {
+    private static final String ROLE = "role/";
+
     @Mixin private UsersFileOption file;
 
-    @Parameters(index = "0", paramLabel = "NAME")
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "A user, or role/NAME for the sessions of a role.")
     private String name;
 
     @Parameters(
@@ -50,7 +56,8 @@ public final class CanCommand implements Callable<Integer> {
             index = "2",
             arity = "0..1",
             paramLabel = "RESOURCE",
-            description = "TABLE, TABLE/index/NAME, TABLE/stream/LABEL or an ARN. Default: none.")
+            description =
+                    "TABLE, TABLE/index/NAME, TABLE/stream/LABEL, role/NAME or an ARN. Default: none.")
     private String resource = "*";
 
     @Option(
@@ -87,10 +94,7 @@ public final class CanCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Users users = file.read();
-        User user =
-                name.equals(Identity.ANONYMOUS)
-                        ? users.anonymous()
-                        : users.named(name).orElseThrow(() -> UsersFileOption.unknown(name));
+        User user = caller(users);
         Optional<Policy> ofResource =
                 Optional.ofNullable(resourcePolicy)
                         .map(path ->
@@ -98,6 +102,9 @@ public final class CanCommand implements Callable<Integer> {
                                         path.toString(),
                                         () -> Policy.parseResource(UsersFile.read(path))));
         Account account = new Account(region, accountId);
+        if (action().equals(Actions.ASSUME_ROLE)) {
+            return canAssume(users, user, account) ? 0 : 1;
+        }
         String arn =
                 resource.equals("*") || resource.startsWith("arn:")
                         ? resource
@@ -111,12 +118,55 @@ public final class CanCommand implements Callable<Integer> {
         return decision.isAllowed() ? 0 : 1;
     }
 
+    private User caller(Users users) {
+        if (name.startsWith(ROLE)) {
+            return new User(
+                    role(users, name.substring(ROLE.length())).identity("SESSION"), List.of());
+        }
+        return name.equals(Identity.ANONYMOUS)
+                ? users.anonymous()
+                : users.named(name).orElseThrow(() -> UsersFileOption.unknown(name));
+    }
+
+    private static Role role(Users users, String name) {
+        return users.roles()
+                .named(name)
+                .orElseThrow(() -> new InvalidArgumentException("there is no role '" + name + "'"));
+    }
+
+    /// The role's trust takes the place of an Allow.
+    private boolean canAssume(Users users, User user, Account account) {
+        String prefix = resource.startsWith(ROLE) ? ROLE : account.roleArn("");
+        if (!resource.startsWith(prefix)) {
+            throw new InvalidArgumentException(
+                    "the resource '" + resource + "' must be role/NAME or " + prefix + "NAME");
+        }
+        Role role = role(users, resource.substring(prefix.length()));
+        Decision decision =
+                check(user, account, Optional.empty())
+                        .decide(Actions.ASSUME_ROLE, account.roleArn(role.name()));
+        boolean isTrusted =
+                user.keyIds().stream().anyMatch(key -> users.sessions().trustsKey(role, key));
+        screen.out()
+                .println(
+                        decision.isExplicitlyDenied()
+                                ? decision.message()
+                                : "The role %s %s %s"
+                                        .formatted(
+                                                role.name(),
+                                                isTrusted ? "trusts" : "does not trust",
+                                                name));
+        return isTrusted && !decision.isExplicitlyDenied();
+    }
+
     private String action() {
         List<String> actions =
                 Actions.matching(action.contains(":") ? action : "dynamodb:" + action);
         if (actions.size() != 1) {
             throw new InvalidArgumentException(
-                    "action '" + action + "' must be one dynamodb: or kvasir: action");
+                    "action '"
+                            + action
+                            + "' must be one dynamodb: or kvasir: action, or sts:AssumeRole");
         }
         return actions.getFirst();
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.access.role.Role;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.cli.terminal.Screen;
@@ -129,9 +130,13 @@ public final class UserCommand {
     }
 
     private void warnOfPolicies(User user) {
-        user.identity().policies().stream()
+        warnOfPolicies("user " + user.name(), user.identity().policies());
+    }
+
+    private void warnOfPolicies(String owner, List<Policy> policies) {
+        policies.stream()
                 .flatMap(policy -> policy.warnings().stream())
-                .forEach(warning -> screen.warn("user " + user.name() + ": " + warning));
+                .forEach(warning -> screen.warn(owner + ": " + warning));
     }
 
     @Command(
@@ -194,7 +199,11 @@ public final class UserCommand {
             @Option(names = "--json", description = "Print JSON, one user per line.")
                     boolean isJson) {
         TextTable table = new TextTable(List.of("user", "access keys", "policies"));
-        for (User user : file.read().all()) {
+        Users users = file.read();
+        for (Role role : users.roles().all()) {
+            warnOfPolicies("role " + role.name(), role.policies());
+        }
+        for (User user : users.all()) {
             warnOfPolicies(user);
             List<String> policies = user.identity().policies().stream().map(Policy::name).toList();
             table.row(

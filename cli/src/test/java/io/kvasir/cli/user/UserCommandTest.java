@@ -142,6 +142,36 @@ class UserCommandTest {
     }
 
     @Test
+    void explainsRolesAndKeepsThemInEdits() throws IOException {
+        Files.writeString(
+                file(),
+                """
+                {"users": {}, "sessionKeys": "0123456789abcdef0123456789abcdef",
+                 "roles": {"shop": {"users": ["ann", "bob"], "policies": {"p": {"Statement": [
+                   {"Effect": "Allow", "Action": "dynamodb:Scan", "Resource": "arn:aws:dynamodb:*:*:table/Music"},
+                   {"Effect": "Deny", "Action": "*", "Resource": "*", "Condition": {"StringEquals": {"aws:SourceVpc": "a"}}}]}}}}}
+                """);
+        Files.writeString(
+                directory.resolve("deny.json"),
+                """
+                {"Statement": {"Effect": "Deny", "Action": "sts:*", "Resource": "arn:aws:iam::*:role/shop"}}
+                """);
+        run(0, "add ann --allow read-only");
+        run(0, "add bob --policy @/deny.json");
+        run(0, "add root --allow admin");
+
+        run(0, "can role/shop Scan Music");
+        run(1, "can role/shop Scan Pay");
+        run(2, "can role/none Scan Music");
+        run(0, "can ann sts:AssumeRole role/shop");
+        run(0, "can ann sts:AssumeRole arn:aws:iam::123456789012:role/shop");
+        assertThat(run(1, "can bob sts:AssumeRole role/shop")).contains("explicit deny");
+        assertThat(run(1, "can root sts:AssumeRole role/shop")).contains("does not trust");
+        run(2, "can ann sts:AssumeRole");
+        assertThat(run(0, "list")).contains("role shop", "aws:SourceVpc");
+    }
+
+    @Test
     void updateKeepsTheTablesOfThePreset() {
         run(0, "add ann --allow read-write --table Music,Log*");
 

@@ -3,6 +3,7 @@ package io.kvasir.access.role;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvasir.access.oidc.Issuer;
 import io.kvasir.access.policy.Glob;
+import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -90,6 +91,11 @@ public record Role(
     private static Predicate<String> anyPattern(JsonNode node, String field) {
         List<Glob> patterns = StrictJson.texts(node, field).stream().map(Glob::of).toList();
         return value -> patterns.stream().anyMatch(pattern -> pattern.matches(value));
+    }
+
+    /// Returns a session of this role as policies see it.
+    public Identity identity(String session) {
+        return new Identity(name + "/" + session, tags, policies, Optional.of(name));
     }
 
     /// Returns the values of a token's claims that satisfy the conditions, or empty if the role

@@ -7,7 +7,6 @@ import com.google.common.cache.CacheBuilder;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.kvasir.access.oidc.TokenException;
 import io.kvasir.access.oidc.TokenException.Reason;
-import io.kvasir.access.policy.Identity;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -96,7 +95,8 @@ public final class Sessions {
         return issue(request, new JWTClaimsSet.Builder().claim(KEY, keyId), now, random);
     }
 
-    private boolean trustsKey(Role role, String keyId) {
+    /// Whether a role trusts the user who has an access key.
+    public boolean trustsKey(Role role, String keyId) {
         return userOfKey.apply(keyId).filter(role.users()::contains).isPresent();
     }
 
@@ -203,11 +203,7 @@ public final class Sessions {
                                                 .formatted(name)));
         return new Session(
                 new SessionCredentials(accessKeyId, key.secret(accessKeyId), token),
-                new Identity(
-                        name + "/" + claims.getSubject(),
-                        role.tags(),
-                        role.policies(),
-                        Optional.of(name)),
+                role.identity(claims.getSubject()),
                 claims.getIssueTime().toInstant(),
                 claims.getExpirationTime().toInstant());
     }
