@@ -24,7 +24,7 @@ public final class Console implements Page.Source {
 
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
     private static final Pattern ASSET = Pattern.compile("/console/([a-z]+\\.(css|js|svg))");
-    private static final String API = "/console/api/";
+    static final String API = "/console/api/";
 
     /// Same-origin content only: no inline scripts, external hosts or framing.
     static final Map<String, String> HEADERS =

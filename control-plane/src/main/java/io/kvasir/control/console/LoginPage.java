@@ -25,7 +25,8 @@ record LoginPage(int status, ErrorCode code, String reason, boolean challenges) 
         if (challenges) {
             headers.put("WWW-Authenticate", "Basic realm=\"Kvasir\"");
         }
-        if (!request.header("accept").contains("text/html")) {
+        if (request.path().startsWith(Console.API)
+                || !request.header("accept").contains("text/html")) {
             Json error = Json.object().put("error", reason).put("code", code);
             return new Page(status, "application/json", error.bytes(), headers);
         }

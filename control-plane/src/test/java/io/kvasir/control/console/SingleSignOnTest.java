@@ -212,7 +212,6 @@ class SingleSignOnTest {
         assertThat(get("/console/login?key").headers()).containsKey("WWW-Authenticate");
         assertThat(lastAudited()).contains("\"user\":\"app\",\"accessKeyId\":\"app\"");
         useKey("removed");
-        headers.remove("accept");
         shows(get("/console/api/cluster"), 401, "\"code\":\"UNAUTHENTICATED\"");
     }
 }
