@@ -55,6 +55,15 @@ from_conda opentofu-1.11.5-aws-6.46.0 opentofu=1.11.5 terraform-provider-aws=6.4
 from_conda seaweedfs seaweedfs=4.18
 from_conda kubernetes kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=3.19.0 etcd=3.4.16
 
+# The OpenID Connect provider of SingleSignOnBrowserIT.
+provider=${XDG_CACHE_HOME:-$HOME/.cache}/kvasir/oidc-provider
+if mkdir -p "$provider" && cp cli/src/test/resources/io/kvasir/cli/console/provider/package*.json "$provider" &&
+  (cd "$provider" && npm ci --prefer-offline --ignore-scripts --no-audit --no-fund --loglevel=error); then
+  export KVASIR_TEST_OIDC_MODULES=$provider/node_modules
+else
+  echo "npm could not install oidc-provider. Its test will be skipped." >&2
+fi
+
 # Network and disk faults need root.
 if [ "$(id -u)" -eq 0 ]; then
   missing=()

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,19 +95,15 @@ class SingleSignOnBrowserIT {
         see("Access denied", "trusts the subject 'ada'");
     }
 
-    private void install() throws Exception {
-        for (String name : List.of("package.json", "package-lock.json", "provider.mjs")) {
-            try (InputStream in = getClass().getResourceAsStream("provider/" + name)) {
-                Files.copy(in, directory.resolve(name));
-            }
-        }
-        Process npm = start("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund");
-        try {
-            assertThat(npm.waitFor(WAIT) && npm.exitValue() == 0)
-                    .as(Files.readString(directory.resolve("npm.log")))
-                    .isTrue();
-        } finally {
-            npm.destroyForcibly();
+    /// Copies the provider next to the packages that `.ci/prepare.sh` installed for it.
+    private void install() throws IOException {
+        String modules = System.getenv("KVASIR_TEST_OIDC_MODULES");
+        assumeTrue(
+                modules != null,
+                "run `npm ci` next to provider.mjs, and name its node_modules in KVASIR_TEST_OIDC_MODULES");
+        Files.createSymbolicLink(directory.resolve("node_modules"), Path.of(modules));
+        try (InputStream in = getClass().getResourceAsStream("provider/provider.mjs")) {
+            Files.copy(in, directory.resolve("provider.mjs"));
         }
     }
 
