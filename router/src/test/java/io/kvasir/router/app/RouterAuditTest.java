@@ -39,8 +39,8 @@ class RouterAuditTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         router = new SecuredRouter(directory, FakeCluster.TABLE, Map.of("ann", EVERYTHING));
-        // The keys `good` and `bad` are in different partitions, and writes to the latter fail.
-        router.cluster.split(Collections.max(List.of(key("good"), key("bad"))), 2);
+        // The keys `good` and `poor` are in different partitions, and writes to the latter fail.
+        router.cluster.split(Collections.max(List.of(key("good"), key("poor"))), 2);
         router.controlPlane.send(router.cluster.update(2));
         WriteResponse rejection =
                 WriteResponse.newBuilder()
@@ -53,8 +53,7 @@ class RouterAuditTest {
                         .build();
         router.cluster
                 .node(1)
-                .onWrite(request ->
-                        request.toByteString().toStringUtf8().contains("bad") ? rejection : null);
+                .onWrite(request -> request.toString().contains("poor") ? rejection : null);
         await().atMost(WAIT)
                 .until(() -> call(router.as("root"), "WatchMap", "").contains("version: 2"));
     }
@@ -104,11 +103,11 @@ class RouterAuditTest {
                 router.as("root"),
                 "BatchExecuteStatement",
                 delete.formatted("things", "good")
-                        + delete.formatted("things", "bad")
+                        + delete.formatted("things", "poor")
                         + delete.formatted("absent", "good"));
 
         router.awaitAudit("PartiQLDelete", "\"done\"," + hashes("good"));
-        router.awaitAudit("PartiQLDelete", "\"ITEM_TOO_LARGE\"," + hashes("bad"));
+        router.awaitAudit("PartiQLDelete", "\"ITEM_TOO_LARGE\"," + hashes("poor"));
         router.awaitAudit("PartiQLDelete", "table/absent", "TABLE_NOT_FOUND");
     }
 
@@ -116,10 +115,10 @@ class RouterAuditTest {
     void givesEachWriteOfABatchItsOutcome() {
         String put =
                 "writes{@T put{attributes{key:'pk' value{s:'%s'}} attributes{key:'sk' value{n:'1'}}}}";
-        call(router.as("root"), "BatchWriteItem", put.formatted("good") + put.formatted("bad"));
+        call(router.as("root"), "BatchWriteItem", put.formatted("good") + put.formatted("poor"));
 
         router.awaitAudit("BatchWriteItem", "\"done\"," + hashes("good"));
-        router.awaitAudit("BatchWriteItem", "\"ITEM_TOO_LARGE\"," + hashes("bad"));
+        router.awaitAudit("BatchWriteItem", "\"ITEM_TOO_LARGE\"," + hashes("poor"));
     }
 
     private static Bytes key(String key) {
