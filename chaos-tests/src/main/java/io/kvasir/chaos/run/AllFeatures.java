@@ -28,6 +28,7 @@ final class AllFeatures implements AutoCloseable {
                     "TLS",
                     "users",
                     "IAM and resource policies",
+                    "temporary credentials",
                     "audit log",
                     "tracing",
                     "metrics and health checks",
@@ -48,7 +49,12 @@ final class AllFeatures implements AutoCloseable {
                 "keys": [{"id": "tenant", "secret": "TENANT_SECRET"}],
                 "policies": {"own": {"Statement": {"Effect": "Allow", "Action": "dynamodb:*",
                   "Resource": "*",
-                  "Condition": {"ForAllValues:StringEquals": {"dynamodb:LeadingKeys": "own"}}}}}}}}
+                  "Condition": {"ForAllValues:StringEquals": {"dynamodb:LeadingKeys": "own"}}}}}}},
+             "sessionKeys": "SESSION_KEY",
+             "roles": {"guest": {"users": "tenant", "maxSessionSeconds": 5,
+                "policies": {"foreign": {"Statement": {"Effect": "Allow", "Action": "dynamodb:*",
+                  "Resource": "*",
+                  "Condition": {"ForAllValues:StringEquals": {"dynamodb:LeadingKeys": "foreign"}}}}}}}}
             """;
 
     private final Credentials admin = new Credentials("verify", secret());
@@ -66,7 +72,8 @@ final class AllFeatures implements AutoCloseable {
                 Files.writeString(
                         directory.resolve("users.json"),
                         USERS.replace("ADMIN_SECRET", admin.secret())
-                                .replace("TENANT_SECRET", tenant.secret()));
+                                .replace("TENANT_SECRET", tenant.secret())
+                                .replace("SESSION_KEY", secret()));
         clients.authenticate(admin);
         Path key = Files.writeString(directory.resolve("archive.key"), secret());
         cluster.archive().attach(cluster.routers(), "?key-file=" + key);
@@ -123,7 +130,8 @@ final class AllFeatures implements AutoCloseable {
         return router.log().resolveSibling("audit.jsonl");
     }
 
-    /// A user who may access only the items with the partition key `own`.
+    /// A user who may access only the items with the partition key `own`, and assume the role
+    /// `guest`, which may access only those with the key `foreign`.
     Credentials tenant() {
         return tenant;
     }

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 record AccessClient(String table, DynamoDbCaller tenant, RandomGenerator random, Recorder recorder)
         implements Step {
     private static final String CHECKER = "access-control";
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    static final Duration PAUSE = Duration.ofMillis(200);
     private static final List<String> OPERATIONS = List.of("GetItem", "PutItem", "DeleteItem");
 
     /// Creates the table. Called before the first fault.
@@ -31,9 +31,16 @@ record AccessClient(String table, DynamoDbCaller tenant, RandomGenerator random,
 
     @Override
     public void run() throws InterruptedException {
+        var _ = request(CHECKER, "own");
+    }
+
+    /// Sends a random request, and checks the decision about it.
+    ///
+    /// @param key the only partition key that the caller may access
+    Response request(String checker, String key) throws InterruptedException {
         String operation = OPERATIONS.get(random.nextInt(OPERATIONS.size()));
         ItemPlace place = new ItemPlace(table, random.nextBoolean() ? "own" : "foreign");
-        boolean allowed = place.key().equals("own") && !operation.equals("DeleteItem");
+        boolean allowed = place.key().equals(key) && !operation.equals("DeleteItem");
         String request =
                 "{\"TableName\":\"%s\",\"%s\":%s}"
                         .formatted(
@@ -46,7 +53,7 @@ record AccessClient(String table, DynamoDbCaller tenant, RandomGenerator random,
                         && failed.type().equals("AccessDeniedException");
         if (denied || response instanceof Response.Done) {
             recorder.compared(
-                    CHECKER,
+                    checker,
                     1,
                     allowed == denied
                             ? List.of(operation + " of " + place + " returned " + response)
@@ -54,5 +61,6 @@ record AccessClient(String table, DynamoDbCaller tenant, RandomGenerator random,
             tenant.changeRouter();
         }
         Thread.sleep(PAUSE);
+        return response;
     }
 }

@@ -46,7 +46,7 @@ final class DynamoDbCaller implements AutoCloseable {
     private final List<String> endpoints;
     private final Duration timeout;
     private final Switchable<Connections.Http> http;
-    private final Optional<Credentials> user;
+    private Optional<AwsCredentialsIdentity> user;
     private int at;
 
     /// @param endpoints `host:port` of routers
@@ -59,7 +59,7 @@ final class DynamoDbCaller implements AutoCloseable {
             Connections connections,
             Duration timeout,
             Optional<Credentials> user) {
-        this.user = user;
+        this.user = user.map(key -> AwsCredentialsIdentity.create(key.accessKeyId(), key.secret()));
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
         this.http =
@@ -158,7 +158,7 @@ final class DynamoDbCaller implements AutoCloseable {
                         .header("X-Amz-Date", "20260101T000000Z")
                         .header("X-Amz-Target", target)
                         .POST(HttpRequest.BodyPublishers.ofString(body));
-        user.ifPresent(key -> sign(request, uri, body, key));
+        user.ifPresent(key -> sign(request, body, "dynamodb", key));
         try {
             HttpResponse<String> reply =
                     current.client().send(request.build(), HttpResponse.BodyHandlers.ofString());
@@ -179,16 +179,47 @@ final class DynamoDbCaller implements AutoCloseable {
         }
     }
 
-    private static void sign(HttpRequest.Builder request, URI uri, String body, Credentials key) {
+    /// Calls STS's `AssumeRole`.
+    ///
+    /// @return the XML of a session or of an error; empty if no response arrived
+    String assumeRole(String arn) throws InterruptedException {
+        Connections.Http current = http.get();
+        URI uri = URI.create(current.scheme() + "://" + endpoints.get(at) + "/");
+        String body = "Action=AssumeRole&Version=2011-06-15&RoleSessionName=verify&RoleArn=" + arn;
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(uri)
+                        .timeout(timeout)
+                        .header("Content-Type", "application/x-www-form-urlencoded")
+                        .POST(HttpRequest.BodyPublishers.ofString(body));
+        sign(request, body, "sts", user.orElseThrow());
+        try {
+            return current.client()
+                    .send(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /// Signs all further requests with these credentials.
+    void signAs(AwsCredentialsIdentity credentials) {
+        user = Optional.of(credentials);
+    }
+
+    private static void sign(
+            HttpRequest.Builder request, String body, String service, AwsCredentialsIdentity key) {
+        HttpRequest plain = request.build();
         var unsigned =
-                SignRequest.builder(AwsCredentialsIdentity.create(key.accessKeyId(), key.secret()))
+                SignRequest.builder(key)
                         .request(
                                 SdkHttpRequest.builder()
                                         .method(SdkHttpMethod.POST)
-                                        .uri(uri)
+                                        .uri(plain.uri())
+                                        .headers(plain.headers().map())
+                                        .removeHeader("Authorization")
                                         .build())
                         .payload(ContentStreamProvider.fromUtf8String(body))
-                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "dynamodb")
+                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
                         .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1")
                         .build();
         // The HTTP client sets the host itself.

@@ -191,11 +191,15 @@ public final class Workload implements AutoCloseable {
     /// Adds the clients of policies, queues, consumer groups and monitoring. Called after
     /// [#prepare].
     public void prepareAllFeatures(Credentials tenant, Runnable scrapeMetrics) {
-        DynamoDbCaller caller =
-                new DynamoDbCaller(dynamoDbEndpoints, connections, TIMEOUT, Optional.of(tenant));
-        callers.add(caller);
+        String table = plan.prefix() + "access";
         AccessClient access =
-                new AccessClient(plan.prefix() + "access", caller, random("access"), recorder);
+                new AccessClient(table, dynamoDb(Optional.of(tenant)), random("access"), recorder);
+        optionalSteps.add(
+                new SessionClient(
+                        dynamoDb(Optional.of(tenant)),
+                        new AccessClient(
+                                table, dynamoDb(Optional.empty()), random("sessions"), recorder),
+                        recorder));
         try (var admin = new DynamoDbCaller(dynamoDbEndpoints, connections, FINAL_TIMEOUT)) {
             access.open(admin);
         }
@@ -348,7 +352,11 @@ public final class Workload implements AutoCloseable {
     }
 
     private DynamoDbCaller dynamoDb() {
-        DynamoDbCaller caller = new DynamoDbCaller(dynamoDbEndpoints, connections, TIMEOUT);
+        return dynamoDb(connections.user());
+    }
+
+    private DynamoDbCaller dynamoDb(Optional<Credentials> user) {
+        DynamoDbCaller caller = new DynamoDbCaller(dynamoDbEndpoints, connections, TIMEOUT, user);
         callers.add(caller);
         return caller;
     }
