@@ -24,7 +24,7 @@ public final class TargetOptions {
             description =
                     "An additional Kvasir cluster with other JVM options or node"
                             + " settings (\"zgc=-XX:+UseZGC item-cache=0\"), with TLS on all"
-                            + " ports (\"secure=tls\"), or from another"
+                            + " ports (\"secure=tls\"), with TLS and a user (\"signed=users\"), or from another"
                             + " distribution (\"old=build=DIR\"); may be repeated.")
     private Map<String, String> variants = Map.of();
 

@@ -12,6 +12,9 @@ import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.runtime.port.LoopbackPorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +86,9 @@ public final class KvasirServers {
             if (variant.tls()) {
                 requireTls();
             }
+            if (variant.users()) {
+                requireUser();
+            }
             cluster.startAll();
             cluster.awaitReady(READY_TIMEOUT);
         }
@@ -99,6 +105,21 @@ public final class KvasirServers {
             server.requireTls(own.certificate(), own.key(), own.authority());
         }
         routerFiles = router;
+    }
+
+    private void requireUser() {
+        String content =
+                """
+                {"users": {"bench": {"keys": [{"id": "%s", "secret": "%s"}],
+                  "policies": {"all": {"Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}}}}}
+                """
+                        .formatted(HttpEndpoint.KEY.accessKeyId(), HttpEndpoint.KEY.secret());
+        try {
+            Path users = Files.writeString(directory.resolve("users.json"), content);
+            running().servers(Role.ROUTER).forEach(router -> router.change("users", users));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// @throws IllegalStateException if a server has exited by itself
@@ -137,14 +158,18 @@ public final class KvasirServers {
         return KvasirClient.builder().endpoints(endpoints).timeout(CALL_TIMEOUT);
     }
 
-    /// Like [#client], with TLS if these servers require it.
+    /// Like [#client], with TLS and credentials if these servers require them.
     KvasirClient.Builder clientFor(List<String> endpoints) {
         IssuedCertificate files = routerFiles;
+        KvasirClient.Builder client =
+                variant.users() && endpoints.equals(routers())
+                        ? client(endpoints)
+                                .credentials(
+                                        HttpEndpoint.KEY.accessKeyId(), HttpEndpoint.KEY.secret())
+                        : client(endpoints);
         return files == null
-                ? client(endpoints)
-                : client(endpoints)
-                        .tls(files.authority())
-                        .certificate(files.certificate(), files.key());
+                ? client
+                : client.tls(files.authority()).certificate(files.certificate(), files.key());
     }
 
     public HttpEndpoint dynamoDb() {

@@ -18,6 +18,7 @@ import java.util.SequencedMap;
 /// @param nodeSettings the settings of its nodes, and with the prefix `router.` of its router
 /// @param build the build that all its servers run
 /// @param tls whether all its ports require TLS
+/// @param users whether its router authenticates and authorizes requests
 /// @param production whether it omits the memory and CPU savings of a local cluster
 public record Variant(
         String name,
@@ -25,9 +26,10 @@ public record Variant(
         SequencedMap<String, String> nodeSettings,
         Build build,
         boolean tls,
+        boolean users,
         boolean production) {
     public static final Variant PLAIN =
-            new Variant("", List.of(), new LinkedHashMap<>(), Build.present(), false, false);
+            new Variant("", List.of(), new LinkedHashMap<>(), Build.present(), false, false, false);
 
     private static final String BUILD = "build";
     private static final String ROUTER = "router.";
@@ -42,19 +44,23 @@ public record Variant(
     }
 
     /// @param changes space-separated JVM options (starting with `-`), node settings
-    ///   (`name=value`), `tls`, and `build=` with the directory of another distribution
+    ///   (`name=value`), `tls`, `users` (which implies `tls`), and `build=` with the directory of
+    ///   another distribution
     /// @throws IllegalArgumentException if a change is none of these
     public static Variant of(String name, String changes) {
         List<String> options = new ArrayList<>();
         SequencedMap<String, String> settings = new LinkedHashMap<>();
         Build build = Build.present();
         boolean tls = false;
+        boolean users = false;
         for (String change : changes.strip().split("\\s+", -1)) {
             int equals = change.indexOf('=');
             if (change.startsWith("-")) {
                 options.add(change);
             } else if (change.equals("tls")) {
                 tls = true;
+            } else if (change.equals("users")) {
+                users = true;
             } else if (change.startsWith(BUILD + "=")) {
                 build = Build.in(Path.of(change.substring(equals + 1)));
             } else if (equals > 0) {
@@ -66,20 +72,20 @@ public record Variant(
                                 + " has '"
                                 + change
                                 + "'; expected a JVM option starting with -, a node setting as"
-                                + " name=value, tls, or build=DIR");
+                                + " name=value, tls, users, or build=DIR");
             }
         }
-        return new Variant(name, options, settings, build, tls, false);
+        return new Variant(name, options, settings, build, tls || users, users, false);
     }
 
     public Variant inProduction() {
-        return new Variant(name, javaOptions, nodeSettings, build, tls, true);
+        return new Variant(name, javaOptions, nodeSettings, build, tls, users, true);
     }
 
     public Variant withJavaOption(String option) {
         List<String> options = new ArrayList<>(javaOptions);
         options.add(option);
-        return new Variant(name, options, nodeSettings, build, tls, production);
+        return new Variant(name, options, nodeSettings, build, tls, users, production);
     }
 
     Map<String, String> settingsOf(Role role) {

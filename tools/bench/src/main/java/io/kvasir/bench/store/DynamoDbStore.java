@@ -53,7 +53,9 @@ public final class DynamoDbStore implements Store {
                         .region(Region.US_EAST_1)
                         .credentialsProvider(
                                 StaticCredentialsProvider.create(
-                                        AwsBasicCredentials.create("bench", "bench")))
+                                        AwsBasicCredentials.create(
+                                                HttpEndpoint.KEY.accessKeyId(),
+                                                HttpEndpoint.KEY.secret())))
                         .httpClientBuilder(http)
                         .build());
     }

@@ -1,5 +1,6 @@
 package io.kvasir.bench.store;
 
+import io.kvasir.client.transport.Credentials;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
@@ -11,6 +12,9 @@ import javax.net.ssl.TrustManager;
 /// @param address `host:port`
 /// @param trust the verifier of its certificate; empty for plain text
 public record HttpEndpoint(String address, Optional<TrustManager> trust) {
+    /// The access key with which benchmarks call their own temporary clusters.
+    public static final Credentials KEY = new Credentials("bench", "bench-secret-key");
+
     URI url() {
         return URI.create((trust.isPresent() ? "https://" : "http://") + address);
     }
