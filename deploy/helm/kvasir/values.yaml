@@ -34,6 +34,8 @@ tls:
 users:
   # A secret whose key `users.json` is the users file. Without it, every caller may do everything.
   secret: ""
+  # Lets routers read the API server's signing keys, for roles that trust service accounts: mounts `token` and `ca.crt` in /run/kvasir/users.
+  kubernetesIssuer: false
   # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: the user of `helm test` and of commands in a router's pod.
   commandSecret: ""
 
@@ -168,11 +170,16 @@ dashboard:
   enabled: false
   labels: {}
 
-# Only this release's pods can reach the internal ports, and only pods in this namespace can reach the routers.
-# `clients` lists additional NetworkPolicy peers that may use the routers.
+# Only this release's pods can reach the internal ports, and only pods in this namespace can reach the routers and the console.
+# `clients` lists additional NetworkPolicy peers that may use the routers. `monitoring` lists those that may reach the console and
+# the control planes' metrics, which share a port: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
 networkPolicy:
   enabled: true
   clients: []
+  monitoring: []
+
+# Permits an upgrade that turns authentication off, by dropping `users.secret` or `routers.credentialsSecret`.
+allowRemovingAuthentication: false
 
 # Makes the API server reject a `kubectl scale`, `kubectl rollout restart` or `helm rollback` that could cost a quorum. Requires
 # Kubernetes 1.30, and permission to create a ValidatingAdmissionPolicy, which is cluster-wide.

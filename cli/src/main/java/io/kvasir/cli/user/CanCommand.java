@@ -1,18 +1,19 @@
 package io.kvasir.cli.user;
 
-import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Actions;
 import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.Decision;
 import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.access.role.Role;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersFile;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.router.access.OfflineCheck;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,9 +36,14 @@ import picocli.CommandLine.Parameters;
         description = "Explain whether a user may perform an action. Exits with 1 if not.",
         mixinStandardHelpOptions = true)
 public final class CanCommand implements Callable<Integer> {
+    private static final String ROLE = "role/";
+
     @Mixin private UsersFileOption file;
 
-    @Parameters(index = "0", paramLabel = "NAME")
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "A user, or role/NAME for the sessions of a role.")
     private String name;
 
     @Parameters(
@@ -50,14 +56,15 @@ public final class CanCommand implements Callable<Integer> {
             index = "2",
             arity = "0..1",
             paramLabel = "RESOURCE",
-            description = "TABLE, TABLE/index/NAME, TABLE/stream/LABEL or an ARN. Default: none.")
+            description =
+                    "TABLE, TABLE/index/NAME, TABLE/stream/LABEL, role/NAME or an ARN. Default: none.")
     private String resource = "*";
 
     @Option(
             names = "--with",
             paramLabel = "KEY=VALUE",
             description =
-                    "A value of a condition key, such as dynamodb:LeadingKeys=alice. Repeatable. Other request keys are absent.")
+                    "A value of a condition key, such as dynamodb:LeadingKeys=alice. Repeatable. Default: a request over TLS for any key, without options.")
     private List<String> values = new ArrayList<>();
 
     @Option(
@@ -87,10 +94,7 @@ public final class CanCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Users users = file.read();
-        User user =
-                name.equals(Identity.ANONYMOUS)
-                        ? users.anonymous()
-                        : users.named(name).orElseThrow(() -> UsersFileOption.unknown(name));
+        User user = caller(users);
         Optional<Policy> ofResource =
                 Optional.ofNullable(resourcePolicy)
                         .map(path ->
@@ -98,7 +102,14 @@ public final class CanCommand implements Callable<Integer> {
                                         path.toString(),
                                         () -> Policy.parseResource(UsersFile.read(path))));
         Account account = new Account(region, accountId);
-        Decision decision = user.decide(request(account), ofResource);
+        if (action().equals(Actions.ASSUME_ROLE)) {
+            return canAssume(users, user, account) ? 0 : 1;
+        }
+        String arn =
+                resource.equals("*") || resource.startsWith("arn:")
+                        ? resource
+                        : account.tableArn(resource);
+        Decision decision = check(user, account, ofResource).decide(action(), arn);
         screen.out().println(decision.message());
         decision.explanation().forEach(line -> screen.out().println("  " + line));
         Stream.concat(user.identity().policies().stream(), ofResource.stream())
@@ -107,26 +118,60 @@ public final class CanCommand implements Callable<Integer> {
         return decision.isAllowed() ? 0 : 1;
     }
 
-    private AccessRequest request(Account account) {
+    private User caller(Users users) {
+        if (name.startsWith(ROLE)) {
+            return new User(
+                    role(users, name.substring(ROLE.length())).identity("SESSION"), List.of());
+        }
+        return name.equals(Identity.ANONYMOUS)
+                ? users.anonymous()
+                : users.named(name).orElseThrow(() -> UsersFileOption.unknown(name));
+    }
+
+    private static Role role(Users users, String name) {
+        return users.roles()
+                .named(name)
+                .orElseThrow(() -> new InvalidArgumentException("there is no role '" + name + "'"));
+    }
+
+    /// The role's trust takes the place of an Allow.
+    private boolean canAssume(Users users, User user, Account account) {
+        String prefix = resource.startsWith(ROLE) ? ROLE : account.roleArn("");
+        if (!resource.startsWith(prefix)) {
+            throw new InvalidArgumentException(
+                    "the resource '" + resource + "' must be role/NAME or " + prefix + "NAME");
+        }
+        Role role = role(users, resource.substring(prefix.length()));
+        Decision decision =
+                check(user, account, Optional.empty())
+                        .decide(Actions.ASSUME_ROLE, account.roleArn(role.name()));
+        boolean isTrusted =
+                user.keyIds().stream().anyMatch(key -> users.sessions().trustsKey(role, key));
+        screen.out()
+                .println(
+                        decision.isExplicitlyDenied()
+                                ? decision.message()
+                                : "The role %s %s %s"
+                                        .formatted(
+                                                role.name(),
+                                                isTrusted ? "trusts" : "does not trust",
+                                                name));
+        return isTrusted && !decision.isExplicitlyDenied();
+    }
+
+    private String action() {
         List<String> actions =
                 Actions.matching(action.contains(":") ? action : "dynamodb:" + action);
         if (actions.size() != 1) {
             throw new InvalidArgumentException(
-                    "action '" + action + "' must be one dynamodb: or kvasir: action");
+                    "action '"
+                            + action
+                            + "' must be one dynamodb: or kvasir: action, or sts:AssumeRole");
         }
-        String arn =
-                resource.equals("*") || resource.startsWith("arn:")
-                        ? resource
-                        : account.tableArn(resource);
-        var request = AccessRequest.builder(account, actions.getFirst(), arn, Instant.now());
-        if (actions.contains("dynamodb:Scan")) {
-            request.every(ConditionKey.LEADING_KEYS);
-        }
-        addValues(request);
-        return request.build();
+        return actions.getFirst();
     }
 
-    private void addValues(AccessRequest.Builder request) {
+    private OfflineCheck check(User user, Account account, Optional<Policy> ofResource) {
         Map<ConditionKey, List<String>> byKey = new EnumMap<>(ConditionKey.class);
         Map<String, String> resourceTags = new LinkedHashMap<>();
         Map<String, String> requestTags = new LinkedHashMap<>();
@@ -136,11 +181,12 @@ public final class CanCommand implements Callable<Integer> {
                 throw new InvalidArgumentException("--with '" + value + "' must be KEY=VALUE");
             }
             ConditionKey key = ConditionKey.named(pair[0]);
-            String tag = pair[0].substring(key.iamName().length());
+            String tag = pair[0].substring(pair[0].indexOf('/') + 1);
             switch (key) {
                 case RESOURCE_TAG -> resourceTags.put(tag, pair[1]);
                 case REQUEST_TAG -> requestTags.put(tag, pair[1]);
-                case PRINCIPAL_TAG,
+                case OTHER,
+                        PRINCIPAL_TAG,
                         USERNAME,
                         PRINCIPAL_ARN,
                         PRINCIPAL_ACCOUNT,
@@ -154,7 +200,16 @@ public final class CanCommand implements Callable<Integer> {
                 default -> byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(pair[1]);
             }
         }
-        request.resourceTags(resourceTags).requestTags(requestTags);
-        byKey.forEach(request::with);
+        List<String> keys = byKey.getOrDefault(ConditionKey.LEADING_KEYS, List.of());
+        return new OfflineCheck(
+                user,
+                account,
+                Instant.now(),
+                ofResource,
+                keys,
+                request -> {
+                    request.resourceTags(resourceTags).requestTags(requestTags);
+                    byKey.forEach(request::with);
+                });
     }
 }

@@ -94,7 +94,7 @@ class UserCommandTest {
                 {"Statement": {"Effect": "Deny", "Action": "dynamodb:Scan", "Resource": "*"}}
                 """);
         run(0, "update ann --allow read-only --policy @/no-scans.json");
-        run(0, "can ann GetItem Pay");
+        run(0, "can ann GetItem Music");
         run(1, "can ann PutItem Music");
         assertThat(run(1, "can ann Scan Music")).contains("explicit deny", "policy no-scans");
     }
@@ -121,6 +121,82 @@ class UserCommandTest {
         assertThat(run(2, line)).startsWith("error: ").doesNotContain(secret, "AWS_");
         assertThat(file()).hasContent(before);
         assertThat(directory.resolve("users.json.lock")).doesNotExist();
+    }
+
+    @Test
+    void decidesOnTheResourcesAndKeysThatTheRouterUses() throws IOException {
+        Files.writeString(
+                directory.resolve("own.json"),
+                """
+                {"Statement": {"Effect": "Allow", "Action": "*", "Resource": "arn:aws:dynamodb:*:*:table/*",
+                  "Condition": {"ForAllValues:StringEquals": {"dynamodb:LeadingKeys": "ann"}}}}
+                """);
+        run(0, "add ann --policy @/own.json");
+
+        run(0, "can ann ListTables");
+        run(0, "can ann GetItem Music --with dynamodb:LeadingKeys=ann");
+        run(1, "can ann GetItem Music");
+        run(1, "can ann ExportTableToPointInTime Music");
+        run(1, "can ann kvasir:SplitPartition Music");
+        assertThat(run(2, "can ann TransactWriteItems Music")).contains("each item");
+    }
+
+    @Test
+    void explainsRolesAndKeepsThemInEdits() throws IOException {
+        Files.writeString(
+                file(),
+                """
+                {"users": {}, "sessionKeys": "0123456789abcdef0123456789abcdef",
+                 "roles": {"shop": {"users": ["ann", "bob"], "policies": {"p": {"Statement": [
+                   {"Effect": "Allow", "Action": "dynamodb:Scan", "Resource": "arn:aws:dynamodb:*:*:table/Music"},
+                   {"Effect": "Deny", "Action": "*", "Resource": "*", "Condition": {"StringEquals": {"aws:SourceVpc": "a"}}}]}}}}}
+                """);
+        Files.writeString(
+                directory.resolve("deny.json"),
+                """
+                {"Statement": {"Effect": "Deny", "Action": "sts:*", "Resource": "arn:aws:iam::*:role/shop"}}
+                """);
+        run(0, "add ann --allow read-only");
+        run(0, "add bob --policy @/deny.json");
+        run(0, "add root --allow admin");
+
+        run(0, "can role/shop Scan Music");
+        run(1, "can role/shop Scan Pay");
+        run(2, "can role/none Scan Music");
+        run(0, "can ann sts:AssumeRole role/shop");
+        run(0, "can ann sts:AssumeRole arn:aws:iam::123456789012:role/shop");
+        assertThat(run(1, "can bob sts:AssumeRole role/shop")).contains("explicit deny");
+        assertThat(run(1, "can root sts:AssumeRole role/shop")).contains("does not trust");
+        run(2, "can ann sts:AssumeRole");
+        assertThat(run(0, "list")).contains("role shop", "aws:SourceVpc");
+    }
+
+    @Test
+    void updateKeepsTheTablesOfThePreset() {
+        run(0, "add ann --allow read-write --table Music,Log*");
+
+        assertThat(run(0, "update ann --allow read-only")).isEmpty();
+        run(0, "can ann Scan Music");
+        run(0, "can ann Scan Logins");
+        run(1, "can ann Scan Pay");
+
+        run(0, "update ann --allow read-only --table *");
+        run(0, "can ann Scan Pay");
+    }
+
+    @Test
+    void warnsWhenARestrictionIsLostOrCannotApply() throws IOException {
+        Files.writeString(
+                directory.resolve("vpc.json"),
+                """
+                {"Statement": {"Effect": "Deny", "Action": "*", "Resource": "*",
+                  "Condition": {"StringEquals": {"aws:SourceVpc": "vpc-1"}}}}
+                """);
+
+        assertThat(run(0, "add ann --policy @/vpc.json --tag team=red")).contains("aws:SourceVpc");
+        assertThat(run(0, "list")).contains("aws:SourceVpc");
+        assertThat(run(0, "update ann --allow read-only --tag site=a"))
+                .contains("all tables", "policy vpc", "tag team");
     }
 
     @Test

@@ -2,13 +2,19 @@ package io.kvasir.router.access;
 
 import io.kvasir.access.audit.AuditEvent;
 import io.kvasir.access.audit.AuditLog;
+import io.kvasir.access.oidc.TokenException;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.access.role.Session;
+import io.kvasir.access.role.SessionCredentials;
+import io.kvasir.access.role.Sessions;
 import io.kvasir.access.user.User;
+import io.kvasir.access.user.Users;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
@@ -19,12 +25,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A router's users, policies and audit log. It gives each request a [RequestGuard].
 public final class AccessControl {
+    /// The failure of a request whose session has expired, in DynamoDB's words.
+    public static final RequestFailure SESSION_EXPIRED =
+            RequestFailure.of(
+                    ErrorCode.UNAUTHENTICATED,
+                    "The security token included in the request is expired");
+
     /// A full cache is cleared. All policies of a cluster together are half this size at most.
     private static final int CACHED_POLICY_CHARS_MAX = 8 << 20;
 
@@ -83,9 +96,43 @@ public final class AccessControl {
     /// @throws RequestFailedException UNAUTHENTICATED if the key was just revoked
     public RequestGuard begin(Origin origin, String accessKeyId, String returnedCapacity) {
         Optional<User> user =
-                principals.map(
-                        known -> known.owner(accessKeyId).orElseThrow(() -> invalidKey(origin)));
+                principals.map(known ->
+                        known.owner(accessKeyId)
+                                .orElseThrow(() -> invalidKey(origin, accessKeyId)));
         return new RequestGuard(this, origin, accessKeyId, user, returnedCapacity);
+    }
+
+    /// Begins a request whose access key is verified, and may be that of a session.
+    ///
+    /// @param sessionToken empty if the request has none
+    /// @throws RequestFailedException UNAUTHENTICATED
+    public RequestGuard begin(
+            Origin origin, String accessKeyId, String sessionToken, String returnedCapacity) {
+        return principals.isPresent() && SessionCredentials.isKeyId(accessKeyId)
+                ? beginSession(
+                        origin,
+                        accessKeyId,
+                        sessions -> sessions.resolve(accessKeyId, sessionToken, clock.instant()),
+                        returnedCapacity)
+                : begin(origin, accessKeyId, returnedCapacity);
+    }
+
+    private RequestGuard beginSession(
+            Origin origin,
+            String accessKeyId,
+            Function<Sessions, Session> verify,
+            String returnedCapacity) {
+        Session session;
+        try {
+            session = verify.apply(principals.orElseThrow().users().sessions());
+        } catch (TokenException e) {
+            auditRejection(origin, accessKeyId, e.code().name());
+            throw e.reason() == TokenException.Reason.EXPIRED
+                    ? SESSION_EXPIRED.toException()
+                    : new RequestFailedException(e.code(), e.getMessage());
+        }
+        User user = new User(session.identity(), List.of());
+        return new RequestGuard(this, origin, accessKeyId, Optional.of(user), returnedCapacity);
     }
 
     /// Begins a gRPC request, which always returns its consumed capacity.
@@ -96,23 +143,39 @@ public final class AccessControl {
         String accessKeyId = "";
         if (authorization != null && principals.isPresent()) {
             if (!origin.peer().isSecure()) {
-                throw unauthenticated(
-                        origin,
+                auditRejection(origin, authorization, ErrorCode.UNAUTHENTICATED.name());
+                throw new RequestFailedException(
+                        ErrorCode.UNAUTHENTICATED,
                         "credentials are accepted only over TLS; enable TLS in the client and client-tls on the router");
             }
+            Optional<SessionCredentials> session = SessionCredentials.ofHeader(authorization);
+            if (session.isPresent()) {
+                return beginSession(
+                        origin,
+                        session.get().accessKeyId(),
+                        sessions -> sessions.authenticate(session.get(), clock.instant()),
+                        "TOTAL");
+            }
             accessKeyId =
-                    principals.get().verify(authorization).orElseThrow(() -> invalidKey(origin));
+                    principals
+                            .get()
+                            .verify(authorization)
+                            .orElseThrow(() -> invalidKey(origin, authorization));
         }
         return begin(origin, accessKeyId, "TOTAL");
     }
 
-    /// Audits a failed authentication, without the key id, which may be a misplaced secret.
-    public void auditRejection(Origin origin, String outcome) {
+    /// Audits a failed authentication.
+    ///
+    /// @param credential the access key id, or the Basic authorization header, that the caller sent
+    public void auditRejection(Origin origin, String credential, String outcome) {
+        Users.Claim claim =
+                principals.map(known -> known.claim(credential)).orElse(Users.Claim.NONE);
         audit.record(
                 new AuditEvent(
                         AuditEvent.Kind.DENIAL,
-                        "",
-                        "",
+                        claim.user(),
+                        claim.keyId(),
                         origin.peer().address(),
                         origin.api(),
                         origin.operation(),
@@ -121,13 +184,10 @@ public final class AccessControl {
                         List.of()));
     }
 
-    private RequestFailedException invalidKey(Origin origin) {
-        return unauthenticated(origin, "the access key id or its secret is invalid");
-    }
-
-    private RequestFailedException unauthenticated(Origin origin, String message) {
-        auditRejection(origin, ErrorCode.UNAUTHENTICATED.name());
-        return new RequestFailedException(ErrorCode.UNAUTHENTICATED, message);
+    private RequestFailedException invalidKey(Origin origin, String credential) {
+        auditRejection(origin, credential, ErrorCode.UNAUTHENTICATED.name());
+        return new RequestFailedException(
+                ErrorCode.UNAUTHENTICATED, "the access key id or its secret is invalid");
     }
 
     Policy parsed(ResourcePolicy stored) {

@@ -1,5 +1,6 @@
 package io.kvasir.router.access;
 
+import io.kvasir.access.role.SessionCredentials;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.runtime.settings.SettingsException;
@@ -39,7 +40,14 @@ public final class Principals {
     /// Returns null for an unknown key.
     public @Nullable String secret(String accessKeyId) {
         @Nullable String secret = unrestricted.get(accessKeyId);
+        if (SessionCredentials.isKeyId(accessKeyId)) {
+            return users.get().sessions().secret(accessKeyId).orElse(null);
+        }
         return secret != null ? secret : users.get().secrets().get(accessKeyId);
+    }
+
+    Users users() {
+        return users.get();
     }
 
     /// @param accessKeyId empty for a caller without credentials
@@ -50,6 +58,16 @@ public final class Principals {
         return unrestricted.containsKey(accessKeyId)
                 ? Optional.of(User.unrestricted(accessKeyId))
                 : users.get().byKey(accessKeyId);
+    }
+
+    /// @param credential an access key id, or a Basic authorization header
+    Users.Claim claim(String credential) {
+        if (unrestricted.containsKey(credential)) {
+            return new Users.Claim(credential, credential);
+        }
+        return credential.regionMatches(true, 0, BASIC, 0, BASIC.length())
+                ? users.get().claimBasic(credential)
+                : users.get().claim(credential);
     }
 
     /// Returns the access key id of a Basic authorization header, if its secret is correct.

@@ -7,6 +7,7 @@ import io.kvasir.router.http.HttpRequest;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,15 @@ public final class Authenticator {
         };
     }
 
+    /// Returns the token of a request's temporary credentials; empty if it has none.
+    public static String sessionToken(HttpRequest request) {
+        @Nullable String header = request.header("x-amz-security-token");
+        return header != null || request.rawQuery().isEmpty()
+                ? Objects.requireNonNullElse(header, "")
+                : CanonicalRequest.decodedQuery(request.rawQuery())
+                        .getOrDefault("X-Amz-Security-Token", "");
+    }
+
     /// Returns the region that a request is signed for; empty if it names none.
     public static String region(HttpRequest request) {
         String[] scope =
@@ -62,6 +72,13 @@ public final class Authenticator {
                         ? signed.credential().split("/", -1)
                         : new String[0];
         return scope.length > 2 ? scope[2] : "";
+    }
+
+    /// Returns the access key id that a request names, unverified; empty if it names none.
+    public static String accessKeyId(HttpRequest request) {
+        return SignedRequest.read(request) instanceof SignedRequest.Read(SignedRequest signed)
+                ? signed.accessKeyId()
+                : "";
     }
 
     static Rejected rejected(Reason reason, String message) {

@@ -1,5 +1,6 @@
 package io.kvasir.router.grpc;
 
+import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Context;
@@ -14,23 +15,16 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.ConsoleCall;
-import io.kvasir.proto.v1.Backup;
-import io.kvasir.proto.v1.ChangeStream;
-import io.kvasir.proto.v1.CreateBackupResponse;
-import io.kvasir.proto.v1.ListBackupsResponse;
-import io.kvasir.proto.v1.ListChangedResponse;
-import io.kvasir.proto.v1.Table;
-import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Origin;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
-import io.kvasir.router.access.Resource;
 import io.kvasir.router.http.Peer;
 import io.kvasir.router.metrics.RouterMetrics;
 import java.util.List;
@@ -50,6 +44,12 @@ public final class AccessInterceptor implements ServerInterceptor {
     /// Marks a call from the console, whose user a control plane has authenticated. No transport
     /// sets it.
     public static final Attributes.Key<ConsoleCall> CONSOLE = Attributes.Key.create("console");
+
+    /// A stream cannot change its credentials. This failure makes its client retry on a new call.
+    static final RequestFailure EXPIRED_DURING_CALL =
+            RequestFailure.of(
+                    ErrorCode.UNAVAILABLE,
+                    "the session expired during the call; call again with new credentials");
 
     private static final String API = "grpc";
     private static final MethodRules RULES = new MethodRules();
@@ -78,11 +78,9 @@ public final class AccessInterceptor implements ServerInterceptor {
         @Nullable String authorization = headers.get(AUTHORIZATION);
         @Nullable ConsoleCall console = call.getAttributes().get(CONSOLE);
         Function<String, RequestGuard> guards =
-                operation ->
-                        console != null
-                                ? begin(console, operation)
-                                : control.authenticate(
-                                        new Origin(API, operation, peer), authorization);
+                console != null
+                        ? operation -> begin(console, operation)
+                        : guards(peer, authorization);
         Optional<MethodRules.Rule<Q>> rule = RULES.of(call.getMethodDescriptor());
         if (rule.isPresent() && rule.get().check() == MethodRules.Check.ITEMS) {
             return Contexts.interceptCall(
@@ -105,10 +103,29 @@ public final class AccessInterceptor implements ServerInterceptor {
                         : next.startCall(guarded, headers));
     }
 
+    private Function<String, RequestGuard> guards(Peer peer, @Nullable String authorization) {
+        AtomicBoolean wasValid = new AtomicBoolean();
+        return operation -> {
+            try {
+                RequestGuard guard =
+                        control.authenticate(new Origin(API, operation, peer), authorization);
+                wasValid.setRelease(true);
+                return guard;
+            } catch (RequestFailedException e) {
+                throw wasValid.get() && e.failure().equals(AccessControl.SESSION_EXPIRED)
+                        ? EXPIRED_DURING_CALL.toException()
+                        : e;
+            }
+        };
+    }
+
     private RequestGuard begin(ConsoleCall call, String operation) {
         Peer browser = new Peer(call.getPeer(), call.getSecure());
         return control.begin(
-                new Origin("console", operation, browser), call.getAccessKeyId(), "TOTAL");
+                new Origin("console", operation, browser),
+                call.getAccessKeyId(),
+                call.getSessionToken(),
+                "TOTAL");
     }
 
     /// A call with one request.
@@ -126,12 +143,13 @@ public final class AccessInterceptor implements ServerInterceptor {
 
         boolean authorize(MethodRules.Rule<Q> rule, Q request) {
             return passes(guard -> {
+                guard.auditParameters(() -> AuditedParameters.of((Message) request));
                 List<Permission> needed = rule.permissions().apply(request);
                 needed.forEach(
                         rule.check() == MethodRules.Check.NEW_TABLE
                                 ? guard::requireOnNewTable
                                 : guard::require);
-                rule.more().accept(request, guard.copies());
+                rule.more().accept(request, guard);
                 granted = guard;
                 if (rule.check() == MethodRules.Check.EACH_RESPONSE) {
                     rechecked = needed;
@@ -164,7 +182,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                 RequestGuard guard = Objects.requireNonNull(granted);
                 // A stream is audited with its first response, because it may never close.
                 guard.end(RouterMetrics.DONE);
-                super.sendMessage((R) redacted(message, guard));
+                super.sendMessage((R) Redaction.of(message, guard));
             }
         }
 
@@ -184,57 +202,6 @@ public final class AccessInterceptor implements ServerInterceptor {
             }
             super.close(status, trailers);
         }
-    }
-
-    /// Removes the resource policies that the caller may not read from a table description.
-    private static Object redacted(Object response, RequestGuard guard) {
-        return switch (response) {
-            case TableResponse described ->
-                    described.toBuilder()
-                            .setTable(withReadablePolicies(described.getTable(), guard))
-                            .build();
-            case ListChangedResponse changed when changed.hasReset() ->
-                    changed.toBuilder()
-                            .setReset(withReadablePolicies(changed.getReset(), guard))
-                            .build();
-            case Backup backup -> withReadablePolicies(backup, guard);
-            case CreateBackupResponse created ->
-                    created.toBuilder()
-                            .clearBackups()
-                            .addAllBackups(withReadablePolicies(created.getBackupsList(), guard))
-                            .build();
-            case ListBackupsResponse listed ->
-                    listed.toBuilder()
-                            .clearBackups()
-                            .addAllBackups(withReadablePolicies(listed.getBackupsList(), guard))
-                            .build();
-            default -> response;
-        };
-    }
-
-    private static List<Backup> withReadablePolicies(List<Backup> backups, RequestGuard guard) {
-        return backups.stream().map(backup -> withReadablePolicies(backup, guard)).toList();
-    }
-
-    private static Backup withReadablePolicies(Backup backup, RequestGuard guard) {
-        return backup.hasTable()
-                ? backup.toBuilder()
-                        .setTable(withReadablePolicies(backup.getTable(), guard))
-                        .build()
-                : backup;
-    }
-
-    private static Table withReadablePolicies(Table table, RequestGuard guard) {
-        Resource resource = MethodRules.table(table.getName());
-        Table.Builder shown = table.toBuilder();
-        if (table.getSettings().hasResourcePolicy()
-                && !guard.allows(Permission.dynamoDb("GetResourcePolicy", resource))) {
-            shown.getSettingsBuilder().clearResourcePolicy();
-        }
-        if (!guard.allows(Permission.dynamoDb("GetResourcePolicy", resource.streams()))) {
-            shown.getStreamsBuilderList().forEach(ChangeStream.Builder::clearResourcePolicy);
-        }
-        return shown.build();
     }
 
     /// A listener that withholds the half-close, which starts the service's method, from a denied

@@ -265,6 +265,8 @@ class SecuredRouterTest {
                                 .matcher(services)
                                 .results()
                                 .map(MatchResult::group))
+                // Its callers have no credentials yet, and it reads no data.
+                .filteredOn(name -> !name.equals("kvasir.v1.Sessions"))
                 .hasSameElementsAs(METHODS.stream().map(MethodDescriptor::getServiceName).toList());
         assertThat(rows().map(row -> method(row.method()).getFullMethodName()))
                 .as("a new method needs a rule in MethodRules and a row here")
@@ -461,7 +463,8 @@ class SecuredRouterTest {
                     .hasMessageContaining("signature");
             open.awaitAudit("denial", "InvalidSignatureException");
         }
-        assertThat(new TableWarnings(true, true).of(TABLE)).isEmpty();
+        assertThat(new TableWarnings(true, Optional.empty()).of(TABLE))
+                .noneMatch(warning -> warning.contains("encrypt"));
     }
 
     @Test
@@ -511,7 +514,7 @@ class SecuredRouterTest {
         }
     }
 
-    private static String call(Channel channel, String name, String request) {
+    static String call(Channel channel, String name, String request) {
         return new Call(channel, method(name)).send(request).finish();
     }
 

@@ -7,21 +7,32 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Deadline;
 import io.kvasir.access.audit.AuditLevel;
+import io.kvasir.access.policy.Account;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.access.AccessControl;
+import io.kvasir.router.access.OfflineCheck;
+import io.kvasir.router.access.Origin;
+import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
+import io.kvasir.router.http.Peer;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.PageOptions;
 import io.kvasir.routing.request.Scan;
+import io.kvasir.routing.request.WriteOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -196,6 +207,62 @@ class AuthorizationTest {
 
         table.grant(row.statement("Allow") + "," + OTHER_END_OF_COPIES);
         assertThat(table.asAnn(row.operation(), row.request())).doesNotContain(DENIED);
+    }
+
+    /// Without the requests that an action and a table do not describe.
+    static Stream<Row> plain() {
+        return Stream.concat(
+                        keyed(),
+                        OTHERS.lines()
+                                .map(Row::parse)
+                                .filter(row -> row.operation().equals(row.action())))
+                .filter(row ->
+                        !row.action().equals("ListTagsOfResource")
+                                && !row.request().contains("EXISTS"));
+    }
+
+    /// The offline check gets the resource as a user would type it: the table, its index or none.
+    @ParameterizedTest
+    @MethodSource("plain")
+    void offlineCheckAgreesWithTheRouter(Row row) {
+        String allowIf = "{Effect:'Allow',Action:'*',Resource:'*',Condition:{%s}}";
+        String deny = EVERYTHING + ",{Effect:'Deny',Action:'dynamodb:%s',Resource:'%s'}";
+        String typed =
+                row.resource()
+                        .replace("@S", "@T")
+                        .replaceFirst("/(stream|backup|export|import)/.*", "")
+                        .replace("@T", GuardedTable.ARN);
+        List<String> keys = keyed().anyMatch(row::equals) ? List.of("ann") : List.of();
+        for (String policy :
+                List.of(
+                        "{Effect:'Allow',Action:'*',Resource:'arn:aws:dynamodb:*:*:table/*'}",
+                        "{Effect:'Allow',Action:'*',Resource:'@T'}",
+                        "{Effect:'Allow',Action:'*',Resource:'@T/*'}",
+                        allowIf.formatted(OWN_ITEMS),
+                        allowIf.formatted(
+                                "StringEquals:{'dynamodb:ReturnConsumedCapacity':'NONE'}"),
+                        allowIf.formatted(
+                                "StringEqualsIfExists:{'dynamodb:Select':'SPECIFIC_ATTRIBUTES'}"),
+                        deny.formatted("Scan", "@T"),
+                        deny.formatted("*", "@T"),
+                        deny.formatted("CreateTable", "*"))) {
+            if (policy.contains("CreateTable") && row.operation().startsWith("Restore")) {
+                continue; // The check does not know the target.
+            }
+            table.grant(policy + "," + OTHER_END_OF_COPIES);
+            var check =
+                    new OfflineCheck(
+                            table.ann(),
+                            Account.DEFAULT,
+                            Instant.now(),
+                            Optional.empty(),
+                            keys,
+                            _ -> {});
+
+            assertThat(check.decide("dynamodb:" + row.action(), typed).isAllowed())
+                    .as(policy)
+                    .isEqualTo(!table.asAnn(row.operation(), row.request()).contains(DENIED));
+        }
     }
 
     /// A forwarded request runs without a guard. Those that are accepted find no table here.
@@ -416,5 +483,54 @@ class AuthorizationTest {
         assertThat(lines.getLast().toString())
                 .contains(GuardedTable.ARN, "127.0.0.1", "ann-key", "keyHashes")
                 .doesNotContain("bob");
+    }
+
+    @Test
+    void auditsTheParametersOfAdministrationAndTheOutcomeOfEachStatement() throws IOException {
+        table.asRoot("UpdateTable", "TableName:'tab',DeletionProtectionEnabled:false,Unknown:1");
+        table.asRoot(
+                "BatchExecuteStatement",
+                """
+                Statements:[{Statement:"UPDATE tab SET c=1 WHERE a='absent' AND b='1'"},
+                  {Statement:"INSERT INTO tab VALUE {'a':'new','b':'1'}"},
+                  {Statement:"DELETE FROM tab WHERE a='no sort key'"}]
+                """);
+
+        List<JsonNode> lines = table.auditLines();
+
+        assertThat(lines.getFirst().at("/request/Tags/0/Value").asText()).isEqualTo("red");
+        assertThat(lines.get(2).get("request"))
+                .hasToString("{\"TableName\":\"tab\",\"DeletionProtectionEnabled\":false}");
+        assertThat(lines.subList(3, lines.size()))
+                .noneMatch(line -> line.has("request"))
+                .map(line -> line.get("action").asText() + " " + line.get("outcome").asText())
+                .containsExactly(
+                        "dynamodb:PartiQLUpdate ConditionalCheckFailedException",
+                        "dynamodb:PartiQLInsert done",
+                        "dynamodb:PartiQLDelete ValidationException");
+    }
+
+    @Test
+    void auditsAFailedWriteOfARestoreThatSucceeds() throws IOException {
+        MemoryCluster cluster = table.endpoint().cluster();
+        RequestGuard guard =
+                table.control(cluster)
+                        .begin(
+                                new Origin("grpc", "RestoreItems", new Peer("127.0.0.1", true)),
+                                "root",
+                                "TOTAL");
+        Item key = Item.of("a", AttributeValue.of("ann")).with("b", AttributeValue.of("1"));
+        WriteOptions ifExists = WriteOptions.DEFAULT.withCondition("attribute_exists(c)");
+
+        assertThat(
+                        AccessControl.guard(cluster)
+                                .delete(
+                                        new DeleteItem(new TableName("tab"), key, ifExists),
+                                        guard.caller(Deadline.after(1, TimeUnit.MINUTES))))
+                .failsWithin(Duration.ofMinutes(1));
+        guard.end("done");
+
+        assertThat(table.auditLines().getLast().toString())
+                .contains("DeleteItem", "CONDITION_FAILED");
     }
 }

@@ -4,6 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.access.role.Role;
+import io.kvasir.access.role.Roles;
+import io.kvasir.access.role.SessionCredentials;
+import io.kvasir.access.role.Sessions;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.nio.charset.StandardCharsets;
@@ -16,31 +20,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// An immutable snapshot of the users file.
 public final class Users {
     public static final int KEYS_MAX = 2;
 
+    private static final List<String> MEMBERS =
+            List.of("users", "roles", "issuers", "sessionKeys", "console");
     private static final Pattern NAME = Pattern.compile("[\\w+=,.@-]{1,64}");
     private static final Pattern KEY_ID = Pattern.compile("[\\w.-]{3,128}");
     private static final Pattern SECRET = Pattern.compile("[!-~]{16,256}");
     private static final String BASIC = "Basic ";
+    private static final Pattern GENERATED_KEY_ID = Pattern.compile("KVAK[0-9A-F]{16}");
+    private static final int FORMER_KEYS_MAX = 10_000;
     private static final User NOBODY =
             new User(new Identity(Identity.ANONYMOUS, Map.of(), List.of()), List.of());
+
+    /// The owners of keys that earlier versions of the file had, most recently removed first.
+    private final Map<String, String> formerOwners = new LinkedHashMap<>();
 
     private final Map<String, User> byName = new LinkedHashMap<>();
     private final Map<String, User> byKey = new LinkedHashMap<>();
     private final Map<String, String> secrets = new LinkedHashMap<>();
 
-    private Users() {}
+    private final Roles roles;
+    private final Sessions sessions;
+
+    private Users(Roles roles) {
+        this.roles = roles;
+        this.sessions = new Sessions(roles, id -> byKey(id).map(User::name));
+    }
 
     /// @throws InvalidArgumentException if any part is invalid or unsupported
     public static Users parse(String json) {
         JsonNode root = StrictJson.parse(json);
-        if (!root.has("users") || root.size() != 1) {
-            throw new InvalidArgumentException("expected an object whose only member is 'users'");
+        // The message names no other member, which may be a misplaced secret.
+        if (!root.has("users")
+                || !root.propertyStream().map(Map.Entry::getKey).allMatch(MEMBERS::contains)) {
+            throw new InvalidArgumentException(
+                    "expected an object with 'users', whose only members are among " + MEMBERS);
         }
-        Users users = new Users();
+        Users users = new Users(new Roles(root));
         StrictJson.members(root.path("users"), "users")
                 .forEach((name, node) -> {
                     User user = StrictJson.within("user " + name, () -> users.readUser(name, node));
@@ -100,6 +121,14 @@ public final class Users {
         return List.copyOf(byName.values());
     }
 
+    public Roles roles() {
+        return roles;
+    }
+
+    public Sessions sessions() {
+        return sessions;
+    }
+
     public Optional<User> named(String name) {
         return Optional.ofNullable(byName.get(name));
     }
@@ -112,6 +141,36 @@ public final class Users {
     /// Returns the user for callers without credentials. By default it has no permissions.
     public User anonymous() {
         return byName.getOrDefault(Identity.ANONYMOUS, NOBODY);
+    }
+
+    /// The key that a failed authentication named, for the audit log. Unknown values are empty.
+    public record Claim(String user, String keyId) {
+        public static final Claim NONE = new Claim("", "");
+    }
+
+    /// Identifies a current or revoked key. Other text is dropped, as it may be a misplaced secret.
+    public Claim claim(String keyId) {
+        String owner = byKey(keyId).map(User::name).orElse(formerOwners.getOrDefault(keyId, ""));
+        boolean isGenerated =
+                GENERATED_KEY_ID.matcher(keyId).matches() || SessionCredentials.isKeyId(keyId);
+        return owner.isEmpty() && !isGenerated ? Claim.NONE : new Claim(owner, keyId);
+    }
+
+    /// Like [#claim], for the value of an Authorization header.
+    public Claim claimBasic(String header) {
+        return basicPair(header).map(pair -> claim(pair.getFirst())).orElse(Claim.NONE);
+    }
+
+    /// Must be called before this instance is shared.
+    Users succeeding(Users previous) {
+        Stream.concat(
+                        previous.byKey.entrySet().stream()
+                                .map(key -> Map.entry(key.getKey(), key.getValue().name())),
+                        previous.formerOwners.entrySet().stream())
+                .filter(key -> !byKey.containsKey(key.getKey()))
+                .limit(FORMER_KEYS_MAX)
+                .forEach(key -> formerOwners.put(key.getKey(), key.getValue()));
+        return this;
     }
 
     /// Returns the secret of each key id, for verifying signatures.
@@ -129,13 +188,17 @@ public final class Users {
 
     /// Authenticates the value of an Authorization header: `Basic`, then `id:secret` in Base64.
     public Optional<User> authenticateBasic(String header) {
+        return basicPair(header).flatMap(pair -> authenticate(pair.getFirst(), pair.getLast()));
+    }
+
+    private static Optional<List<String>> basicPair(String header) {
         if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
             return Optional.empty();
         }
         try {
             byte[] decoded = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
             String[] pair = new String(decoded, StandardCharsets.UTF_8).split(":", 2);
-            return pair.length == 2 ? authenticate(pair[0], pair[1]) : Optional.empty();
+            return pair.length == 2 ? Optional.of(List.of(pair)) : Optional.empty();
         } catch (IllegalArgumentException notBase64) {
             return Optional.empty();
         }
@@ -149,6 +212,11 @@ public final class Users {
                 policy.warnings(account)
                         .forEach(text -> warnings.add("user " + user.name() + ": " + text));
             }
+        }
+        for (Role role : roles.all()) {
+            role.policies().stream()
+                    .flatMap(policy -> policy.warnings(account).stream())
+                    .forEach(text -> warnings.add("role " + role.name() + ": " + text));
         }
         return warnings;
     }

@@ -122,6 +122,21 @@ public final class Settings {
                 text -> text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text)));
     }
 
+    /// For a file without which a protection is off: an unset template variable leaves a blank.
+    ///
+    /// @throws SettingsException if the setting is given, but blank
+    public void rejectBlank(String key) {
+        Given found = find(key, "");
+        if (found.value().isBlank() && !found.source().equals(DEFAULT_SOURCE)) {
+            throw new SettingsException(
+                    "setting "
+                            + key
+                            + " is blank ("
+                            + found.source()
+                            + "); name a file, or remove the setting to run without one");
+        }
+    }
+
     /// One of the allowed constants, written in lower case.
     public <E extends Enum<E>> E choice(String key, E fallback, List<E> allowed) {
         List<String> names =
