@@ -13,15 +13,21 @@ public final class ExpressionCache {
 
     private final TextCache<ConditionExpression> conditions = new TextCache<>(TEXTS_MAX);
     private final TextCache<ConditionExpression> filters = new TextCache<>(TEXTS_MAX);
+    private final TextCache<ConditionExpression> searches = new TextCache<>(TEXTS_MAX);
     private final TextCache<KeyConditionExpression> keyConditions = new TextCache<>(TEXTS_MAX);
     private final TextCache<ProjectionExpression> projections = new TextCache<>(TEXTS_MAX);
     private final TextCache<UpdateExpression> updates = new TextCache<>(TEXTS_MAX);
 
-    /// @param kind CONDITION or FILTER
+    /// @param kind CONDITION, FILTER or SEARCH_CONDITION
     /// @throws io.kvasir.model.error.InvalidArgumentException if the expression is invalid
     public ConditionExpression condition(ExpressionKind kind, String text) {
-        return (kind == ExpressionKind.FILTER ? filters : conditions)
-                .get(text, source -> ConditionExpression.parse(kind, source));
+        TextCache<ConditionExpression> cache =
+                switch (kind) {
+                    case FILTER -> filters;
+                    case SEARCH_CONDITION -> searches;
+                    default -> conditions;
+                };
+        return cache.get(text, source -> ConditionExpression.parse(kind, source));
     }
 
     /// @throws io.kvasir.model.error.InvalidArgumentException if the expression is invalid

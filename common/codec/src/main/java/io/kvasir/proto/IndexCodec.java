@@ -38,6 +38,7 @@ public final class IndexCodec {
         ThroughputCodec.toWire(index.history()).ifPresent(wire::setHistory);
         index.lagMs().ifPresent(wire::setLagMs);
         index.partitionKey().forEach(key -> wire.addPartitionKey(ClusterCodec.toWire(key)));
+        index.vector().ifPresent(vector -> VectorCodec.addTo(wire, vector));
         index.sortKey().forEach(key -> wire.addSortKey(ClusterCodec.toWire(key)));
         switch (index.capacity()) {
             case Capacity.Provisioned units ->
@@ -59,6 +60,7 @@ public final class IndexCodec {
                 .setIndex(units.index())
                 .setScope(toWire(units.scope()))
                 .setUnits((int) units.units())
+                .setVectorBytes(units.vectorBytes())
                 .build();
     }
 
@@ -66,7 +68,8 @@ public final class IndexCodec {
         return new IndexUnits(
                 wire.getIndex(),
                 wire.getScope() == IndexScope.LOCAL ? Index.Scope.LOCAL : Index.Scope.GLOBAL,
-                wire.getUnits());
+                wire.getUnits(),
+                wire.getVectorBytes());
     }
 
     static io.kvasir.proto.v1.IndexChange toWire(IndexChange change) {
@@ -135,7 +138,7 @@ public final class IndexCodec {
                 },
                 wire.getNumber(),
                 new KeyspaceId(wire.getKeyspace()),
-                wire.getPartitionKeyList().stream()
+                VectorCodec.partitionKey(wire).stream()
                         .map(key -> ClusterCodec.fromWire("indexes.partition_key", key))
                         .toList(),
                 wire.getSortKeyList().stream()
@@ -166,7 +169,8 @@ public final class IndexCodec {
                         : Optional.empty(),
                 wire.hasLagMs() ? OptionalLong.of(wire.getLagMs()) : OptionalLong.empty(),
                 ThroughputCodec.fromWire(wire.getThroughput()),
-                ThroughputCodec.fromWire(wire.getHistory()));
+                ThroughputCodec.fromWire(wire.getHistory()),
+                VectorCodec.fromWire(wire));
     }
 
     private static InvalidArgumentException invalid(

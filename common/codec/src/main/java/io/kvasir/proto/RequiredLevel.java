@@ -10,6 +10,9 @@ public final class RequiredLevel {
     private RequiredLevel() {}
 
     public static Level of(CreateTableRequest request) {
+        if (createsVectorIndex(request)) {
+            return Level.VECTOR_INDEXES;
+        }
         if (request.getSettings().hasResourcePolicy()) {
             return Level.RESOURCE_POLICIES;
         }
@@ -23,6 +26,9 @@ public final class RequiredLevel {
     }
 
     public static Level of(UpdateTableRequest request) {
+        if (createsVectorIndex(request)) {
+            return Level.VECTOR_INDEXES;
+        }
         if (request.hasResourcePolicyChange()) {
             return Level.RESOURCE_POLICIES;
         }
@@ -37,6 +43,15 @@ public final class RequiredLevel {
         return of(
                 request.getIndexChangesCount() > 0 || request.hasStreamChange(),
                 request.getTimeToLiveAttribute());
+    }
+
+    public static boolean createsVectorIndex(CreateTableRequest request) {
+        return request.getIndexesList().stream().anyMatch(Index::hasVector);
+    }
+
+    public static boolean createsVectorIndex(UpdateTableRequest request) {
+        return request.getIndexChangesList().stream()
+                .anyMatch(change -> change.getCreate().hasVector());
     }
 
     private static Level of(boolean hasIndexOrStream, String timeToLiveAttribute) {

@@ -44,6 +44,15 @@ public final class Limits {
     public static final int TAGS_MAX = 50;
     public static final int LOCAL_INDEXES_MAX = 5;
     public static final int GLOBAL_INDEXES_MAX = 20;
+    public static final int VECTOR_INDEXES_MAX = 5;
+    public static final int VECTOR_DIMENSIONS_MAX = 4096;
+    public static final int VECTOR_FILTERS_MAX = 18;
+    public static final int SEARCH_CONDITIONS_MAX = 50;
+    public static final int SEARCH_RESULTS_MAX = 100;
+    public static final int SEARCH_BYTES_MAX = 16 * 1024 * 1024;
+
+    /// The least number of bytes that a vector search or write reports as consumed.
+    public static final int VECTOR_METERED_BYTES_MIN = 1024;
 
     /// The maximum number of attributes in a global index's partition key, and also in its sort
     /// key.

@@ -55,6 +55,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The tombstones of global tables record when TTL deleted their items.
     public static final Level DATED_TTL_TOMBSTONES = SETTING_TIMES;
 
+    /// Tables have vector indexes.
+    public static final Level VECTOR_INDEXES = SETTING_TIMES;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = SETTING_TIMES;
 

@@ -28,6 +28,10 @@ public final class BoundCondition {
         return test(condition, item);
     }
 
+    Condition condition() {
+        return condition;
+    }
+
     /// Returns all document paths in the condition.
     public List<Path> paths() {
         return paths;

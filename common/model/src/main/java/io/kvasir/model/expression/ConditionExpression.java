@@ -20,7 +20,7 @@ public final class ConditionExpression {
         return parse(ExpressionKind.CONDITION, text);
     }
 
-    /// @param kind CONDITION or FILTER
+    /// @param kind CONDITION, FILTER or SEARCH_CONDITION
     /// @throws InvalidArgumentException with DynamoDB's message
     public static ConditionExpression parse(ExpressionKind kind, String text) {
         return new ConditionExpression(kind, ConditionParser.parse(kind, text));

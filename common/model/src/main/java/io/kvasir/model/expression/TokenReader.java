@@ -202,7 +202,7 @@ final class TokenReader {
     /// Whether the token is a keyword of the grammar, and so cannot start a path.
     boolean isKeyword(Token token) {
         return switch (kind) {
-            case CONDITION, FILTER, KEY_CONDITION ->
+            case CONDITION, FILTER, KEY_CONDITION, SEARCH_CONDITION ->
                     token.isKeyword("AND")
                             || token.isKeyword("OR")
                             || token.isKeyword("NOT")

@@ -2,6 +2,7 @@ package io.kvasir.model.item;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
@@ -97,6 +98,18 @@ public sealed interface AttributeValue {
 
     static AttributeValue of(boolean value) {
         return new BoolValue(value);
+    }
+
+    /// Creates a list of numbers for a vector index, with the shortest number that names each
+    /// float.
+    ///
+    /// @throws InvalidArgumentException if a component is not finite
+    static AttributeValue ofVector(float... vector) {
+        List<AttributeValue> numbers = new ArrayList<>(vector.length);
+        for (float component : vector) {
+            numbers.add(of(Decimal.parse(Float.toString(component))));
+        }
+        return new ListValue(numbers);
     }
 
     /// Creates a string set.

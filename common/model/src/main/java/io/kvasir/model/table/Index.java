@@ -2,7 +2,9 @@ package io.kvasir.model.table;
 
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.vector.VectorDefinition;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,6 +19,8 @@ import java.util.OptionalLong;
 /// @param size reported only when a single table is described; empty if unknown
 /// @param lagMs how far a global index is behind its table, in milliseconds; reported like `size`
 /// @param throughput of a global index: warm throughput, auto scaling and Contributor Insights
+/// @param vector present for a vector index: a global index that is only searched, and whose key is
+///   at most one partition key attribute
 public record Index(
         String name,
         Scope scope,
@@ -30,7 +34,8 @@ public record Index(
         Optional<TableSize> size,
         OptionalLong lagMs,
         ThroughputSettings throughput,
-        SettingsHistory history) {
+        SettingsHistory history,
+        Optional<VectorDefinition> vector) {
     public Index {
         partitionKey = List.copyOf(partitionKey);
         sortKey = List.copyOf(sortKey);
@@ -62,7 +67,8 @@ public record Index(
                 size,
                 lagMs,
                 ThroughputSettings.DEFAULT,
-                SettingsHistory.NONE);
+                SettingsHistory.NONE,
+                Optional.empty());
     }
 
     /// Creates an index whose size and lag are unknown.
@@ -104,7 +110,8 @@ public record Index(
                 size,
                 lagMs,
                 throughput,
-                history);
+                history,
+                vector);
     }
 
     public Index with(Capacity other) {
@@ -121,7 +128,8 @@ public record Index(
                 size,
                 lagMs,
                 throughput.under(other),
-                history);
+                history,
+                vector);
     }
 
     public Index with(Optional<TableSize> known, OptionalLong lag) {
@@ -138,7 +146,8 @@ public record Index(
                 known,
                 lag,
                 throughput,
-                history);
+                history,
+                vector);
     }
 
     public Index with(ThroughputSettings other) {
@@ -155,7 +164,26 @@ public record Index(
                 size,
                 lagMs,
                 other,
-                history);
+                history,
+                vector);
+    }
+
+    public Index with(VectorDefinition definition) {
+        return new Index(
+                name,
+                scope,
+                number,
+                keyspace,
+                partitionKey,
+                sortKey,
+                projection,
+                capacity,
+                state,
+                size,
+                lagMs,
+                throughput,
+                history,
+                Optional.of(definition));
     }
 
     Index changedFrom(Index before, Instant tableCreatedAt, Instant at) {
@@ -175,26 +203,43 @@ public record Index(
                 size,
                 lagMs,
                 throughput,
-                recorded);
+                recorded,
+                vector);
     }
 
     /// Returns a copy in state `CREATING`, with its permanent number and keyspace.
     public Index numbered(int given, KeyspaceId entries) {
         return new Index(
-                        name,
-                        scope,
-                        given,
-                        entries,
-                        partitionKey,
-                        sortKey,
-                        projection,
-                        capacity,
-                        State.CREATING)
-                .with(throughput);
+                name,
+                scope,
+                given,
+                entries,
+                partitionKey,
+                sortKey,
+                projection,
+                capacity,
+                State.CREATING,
+                Optional.empty(),
+                OptionalLong.empty(),
+                throughput,
+                SettingsHistory.NONE,
+                vector);
     }
 
     public boolean isGlobal() {
         return scope == Scope.GLOBAL;
+    }
+
+    public boolean isVector() {
+        return vector.isPresent();
+    }
+
+    /// Returns the attributes whose types the index declares: its keys and filters.
+    public List<KeyAttribute> typedAttributes() {
+        List<KeyAttribute> all = new ArrayList<>(partitionKey);
+        all.addAll(sortKey);
+        vector.ifPresent(definition -> all.addAll(definition.filters()));
+        return all;
     }
 
     /// The kind of a secondary index.

@@ -4,7 +4,7 @@ import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
-import java.util.ArrayList;
+import io.kvasir.model.vector.VectorDefinition;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,6 +39,7 @@ public final class IndexCheck {
             check.keys(index);
             projection(index);
         }
+        check.vectorAttributes();
         check.counts();
     }
 
@@ -58,12 +59,22 @@ public final class IndexCheck {
     }
 
     private void keys(Index index) {
-        List<KeyAttribute> all = new ArrayList<>(index.partitionKey());
-        all.addAll(index.sortKey());
+        List<KeyAttribute> all = index.typedAttributes();
         if (all.stream().map(KeyAttribute::name).distinct().count() < all.size()) {
             throw invalid(index, "names an attribute twice in its key");
         }
         all.forEach(this::requireOneType);
+        if (index.isVector()) {
+            if (!index.isGlobal()
+                    || index.partitionKey().size() > 1
+                    || !index.sortKey().isEmpty()) {
+                throw invalid(
+                        index,
+                        "is a vector index, so it must be global, with at most one partition key"
+                                + " attribute and no sort key");
+            }
+            return;
+        }
         if (index.isGlobal()) {
             count(index, "partition key", index.partitionKey(), 1);
             count(index, "sort key", index.sortKey(), 0);
@@ -125,9 +136,33 @@ public final class IndexCheck {
         }
     }
 
+    /// No item could be valid for two indexes that disagree on an attribute.
+    private void vectorAttributes() {
+        Map<String, Integer> dimensions = new HashMap<>();
+        for (Index index : table.indexes().stream().filter(Index::isVector).toList()) {
+            VectorDefinition vector = index.vector().orElseThrow();
+            if (types.containsKey(vector.attribute())) {
+                throw invalid(
+                        index,
+                        "has the vector attribute '"
+                                + vector.attribute()
+                                + "', which is also a key or filter attribute");
+            }
+            int other = dimensions.computeIfAbsent(vector.attribute(), name -> vector.dimensions());
+            if (other != vector.dimensions()) {
+                throw invalid(
+                        index,
+                        "has %d dimensions, but another index of attribute '%s' has %d"
+                                .formatted(vector.dimensions(), vector.attribute(), other));
+            }
+        }
+    }
+
     private void counts() {
         long global = table.indexes().stream().filter(Index::isGlobal).count();
-        atMost("global indexes", global, Limits.GLOBAL_INDEXES_MAX);
+        long vector = table.indexes().stream().filter(Index::isVector).count();
+        atMost("vector indexes", vector, Limits.VECTOR_INDEXES_MAX);
+        atMost("global indexes", global - vector, Limits.GLOBAL_INDEXES_MAX);
         atMost("local indexes", table.indexes().size() - global, Limits.LOCAL_INDEXES_MAX);
         atMost(
                 "projected non-key attributes across its indexes",

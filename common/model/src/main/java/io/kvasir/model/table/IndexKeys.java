@@ -27,8 +27,8 @@ public final class IndexKeys {
     ///
     /// @param item the item's attributes by name
     /// @param itemKey the item's global key
-    /// @return empty if the item is not indexed, because an index key attribute is missing or
-    ///   invalid
+    /// @return empty if the item is not indexed, because an index key attribute or the vector is
+    ///   missing or invalid
     public static Optional<Bytes> entry(
             Index index, Function<String, @Nullable AttributeValue> item, Bytes itemKey) {
         List<Bytes> partition = values(index.partitionKey(), item);
@@ -36,10 +36,17 @@ public final class IndexKeys {
         if (partition.size() < index.partitionKey().size()
                 || sort.size() < index.sortKey().size()
                 || length(partition) > Limits.PARTITION_KEY_BYTES_MAX
-                || length(sort) > Limits.SORT_KEY_BYTES_MAX) {
+                || length(sort) > Limits.SORT_KEY_BYTES_MAX
+                || (index.isVector() && VectorValues.vector(index, item).isEmpty())) {
             return Optional.empty();
         }
-        Bytes key = collection(index, partition);
+        // A vector index without a partition key is distributed like its table.
+        Bytes key =
+                collection(
+                        index,
+                        partition.isEmpty()
+                                ? List.of(GlobalKey.partitionKeyOf(itemKey))
+                                : partition);
         for (Bytes value : sort) {
             key = key.concat(GlobalKey.closed(value));
         }

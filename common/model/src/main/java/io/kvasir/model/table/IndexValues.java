@@ -36,6 +36,9 @@ public final class IndexValues {
             if (index.state() == Index.State.ACTIVE && !fits(index, item)) {
                 reject(source, indexes, item);
             }
+            if (index.state() == Index.State.ACTIVE && index.isVector()) {
+                VectorValues.require(source, index, item);
+            }
         }
     }
 
@@ -134,8 +137,7 @@ public final class IndexValues {
         }
     }
 
-    private static String wrongType(
-            Source source, Index index, KeyAttribute key, AttributeValue value) {
+    static String wrongType(Source source, Index index, KeyAttribute key, AttributeValue value) {
         return source == Source.RESULT
                 ? "The update expression attempted to update the secondary index key to unsupported"
                         + " type"

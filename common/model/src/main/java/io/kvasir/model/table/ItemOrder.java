@@ -26,9 +26,26 @@ public record ItemOrder(Table table, Optional<Index> index) {
         return new ItemOrder(table, Optional.empty());
     }
 
-    /// @throws InvalidArgumentException if the table has no such index, or it is still backfilling
+    /// @throws InvalidArgumentException if the table has no such index, it is still backfilling, or
+    ///   it is a vector index
     public static ItemOrder of(Table table, Optional<String> index) {
         return new ItemOrder(table, index.map(name -> serving(table, name)));
+    }
+
+    /// Returns the entries of a vector index.
+    ///
+    /// @throws InvalidArgumentException if the table has no such index, or it is still backfilling
+    public static ItemOrder ofVectors(Table table, String name) {
+        Index index =
+                table.index(name)
+                        .filter(found -> found.isVector() && found.state() != Index.State.DELETING)
+                        .orElseThrow(() ->
+                                new InvalidArgumentException(
+                                        "The table does not have the specified index: " + name));
+        if (index.state() == Index.State.CREATING) {
+            throw new InvalidArgumentException("Cannot search backfilling vector index: " + name);
+        }
+        return new ItemOrder(table, Optional.of(index));
     }
 
     private static Index serving(Table table, String name) {
@@ -37,6 +54,12 @@ public record ItemOrder(Table table, Optional<Index> index) {
         if (found.isEmpty()) {
             throw new InvalidArgumentException(
                     "The table does not have the specified index: " + name);
+        }
+        if (found.get().isVector()) {
+            throw new InvalidArgumentException(
+                    "Operation not supported on this index type: "
+                            + name
+                            + " is a vector index, which only SearchVectors reads");
         }
         if (found.get().state() == Index.State.CREATING) {
             throw new InvalidArgumentException(
@@ -84,6 +107,8 @@ public record ItemOrder(Table table, Optional<Index> index) {
                 .map(projection -> {
                     Set<String> names = pageKeyNames();
                     names.addAll(projection.attributes());
+                    index.flatMap(Index::vector)
+                            .ifPresent(vector -> names.addAll(vector.attributes()));
                     return names;
                 });
     }

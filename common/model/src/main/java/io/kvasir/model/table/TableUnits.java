@@ -41,7 +41,12 @@ public record TableUnits(double table, List<IndexUnits> indexes) {
             IndexUnits each = sums.get(i);
             if (each.index().equals(more.index())) {
                 sums.set(
-                        i, new IndexUnits(each.index(), each.scope(), each.units() + more.units()));
+                        i,
+                        new IndexUnits(
+                                each.index(),
+                                each.scope(),
+                                each.units() + more.units(),
+                                each.vectorBytes() + more.vectorBytes()));
                 return;
             }
         }
