@@ -11,9 +11,13 @@ import io.kvasir.model.table.ItemOrder;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableUnits;
+import io.kvasir.model.vector.VectorDefinition;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.IndexCodec;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.VectorCodec;
 import io.kvasir.proto.internal.v1.StoredItem;
+import io.kvasir.proto.internal.v1.VectorSearch;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.routing.control.TableCatalog;
 import io.kvasir.routing.execute.Execution;
@@ -42,6 +46,8 @@ import io.kvasir.routing.request.Query;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.ReplyInfo;
 import io.kvasir.routing.request.Scan;
+import io.kvasir.routing.request.SearchReply;
+import io.kvasir.routing.request.SearchVectors;
 import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactWrite;
 import io.kvasir.routing.request.UpdateItem;
@@ -121,6 +127,8 @@ final class RoutedDataPlane implements DataPlane {
                     withTable(query.table(), deadline, table -> query(table, query, deadline));
             case Scan scan ->
                     withTable(scan.table(), deadline, table -> scan(table, scan, deadline));
+            case SearchVectors search ->
+                    withTable(search.table(), deadline, table -> search(table, search, deadline));
             case BatchGet batch -> batches.get(batch, deadline);
             case BatchWrite batch -> batches.write(batch, deadline);
             case TransactGet transaction -> transactions.get(transaction, deadline);
@@ -144,6 +152,26 @@ final class RoutedDataPlane implements DataPlane {
     private CompletableFuture<Page> scan(Table table, Scan request, Deadline deadline) {
         ItemOrder order = order(table, request.index());
         return page(order, pages.scan(order, request), request.page().read(), false, deadline);
+    }
+
+    private CompletableFuture<SearchReply> search(
+            Table table, SearchVectors request, Deadline deadline) {
+        ItemOrder order = ItemOrder.ofVectors(table, request.index());
+        RangeScan scan = pages.search(order, request);
+        VectorDefinition vector = order.index().flatMap(Index::vector).orElseThrow();
+        VectorSearch search =
+                VectorSearch.newBuilder()
+                        .setVector(ItemCodec.toWire(request.vector().bytes()))
+                        .setDistance(VectorCodec.toWire(vector.distance()))
+                        .setTopK(request.topK())
+                        .setAttribute(vector.attribute())
+                        .build();
+        return read(
+                        order,
+                        strongIndexReads ? scan.strong() : scan,
+                        deadline,
+                        served -> ranges.search(served, search, deadline))
+                .thenApply(slices -> slices.reply(mode(request.options())));
     }
 
     private static ItemOrder order(Table table, Optional<ByIndex> index) {
@@ -183,17 +211,22 @@ final class RoutedDataPlane implements DataPlane {
         // Consumed capacity follows the requested consistency, not the one that is served.
         RangeScan served =
                 strongIndexReads && order.index().isPresent() ? scan.get().strong() : scan.get();
-        return read(order, served, deadline).thenApply(page -> reply(order, page, options));
+        return read(order, served, deadline, passed -> ranges.read(passed, deadline))
+                .thenApply(page -> reply(order, page, options));
     }
 
     /// A global index is updated asynchronously. Strong and session reads first pass its read
     /// barrier, and then read the index strongly.
-    private CompletableFuture<RangePage> read(ItemOrder order, RangeScan scan, Deadline deadline) {
+    private <T> CompletableFuture<T> read(
+            ItemOrder order,
+            RangeScan scan,
+            Deadline deadline,
+            Function<RangeScan, CompletableFuture<T>> read) {
         Optional<Index> global = order.index().filter(Index::isGlobal);
         SessionToken session = scan.options().session();
         boolean strong = scan.options().consistency() == Consistency.STRONG;
         if (global.isEmpty() || (!strong && session.isEmpty())) {
-            return ranges.read(scan, deadline);
+            return read.apply(scan);
         }
         IndexBarrier barrier =
                 new IndexBarrier(
@@ -201,8 +234,7 @@ final class RoutedDataPlane implements DataPlane {
                         global.get().keyspace(),
                         GlobalKey.keyspaceRange(order.table().keyspace()),
                         strong ? Optional.empty() : execution.touched(session));
-        return barriers.pass(barrier, deadline)
-                .thenCompose(passed -> ranges.read(scan.strong(), deadline));
+        return barriers.pass(barrier, deadline).thenCompose(passed -> read.apply(scan.strong()));
     }
 
     private GetReply reply(ReadOutcome outcome, ReadOptions options) {

@@ -3,12 +3,14 @@ package io.kvasir.node.service;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
 import io.kvasir.model.capacity.CapacityUnits;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.Projection;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.index.IndexEntry;
+import io.kvasir.node.partition.index.VectorEntry;
 import io.kvasir.node.service.Reader.Hidden;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.PointedItem;
@@ -70,6 +72,10 @@ final class Page {
     /// @param at the item's position in the page's order
     /// @return whether the page can take another item
     boolean take(Bytes key, StoredItem item, Bytes at) {
+        if (VectorEntry.is(item.attributes())) {
+            // Older routers and direct clients take a vector index for an ordinary one.
+            throw new InvalidArgumentException("a vector index cannot be queried or scanned");
+        }
         int sizeBytes = item.sizeBytes();
         int wholeBytes = 0;
         if (!entryAttributes.isEmpty()) {

@@ -119,6 +119,13 @@ public final class Reader {
     /// @return empty if the tier is insufficient
     Optional<ReadResponse.Builder> range(
             StoreReader store, RangeRead read, KeyRange range, Tier tier, Hidden hidden) {
+        if (read.hasSearch()) {
+            // A slice takes too long for a network thread.
+            return tier == Tier.CACHE
+                    ? Optional.empty()
+                    : Optional.of(
+                            new SearchSlice(read, expressions, hidden).read(store, range, tier));
+        }
         Page page = page(read, tier, hidden);
         ScanEnd end =
                 store.scan(

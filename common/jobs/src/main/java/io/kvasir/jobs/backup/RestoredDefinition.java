@@ -30,15 +30,18 @@ final class RestoredDefinition {
                         .setSettings(settings);
         for (Index index : source.getIndexesList()) {
             boolean isOverridden =
-                    index.getScope() == IndexScope.GLOBAL
-                            ? request.hasGlobalIndexes()
-                            : request.hasLocalIndexes();
+                    index.hasVector()
+                            ? request.hasVectorIndexes()
+                            : index.getScope() == IndexScope.GLOBAL
+                                    ? request.hasGlobalIndexes()
+                                    : request.hasLocalIndexes();
             if (!isOverridden && index.getState() != IndexState.INDEX_DELETING) {
                 table.addIndexes(index.toBuilder().clearThroughput().clearHistory());
             }
         }
         table.addAllIndexes(request.getGlobalIndexes().getIndexesList())
-                .addAllIndexes(request.getLocalIndexes().getIndexesList());
+                .addAllIndexes(request.getLocalIndexes().getIndexesList())
+                .addAllIndexes(request.getVectorIndexes().getIndexesList());
         // A global index follows its table's billing mode.
         for (Index.Builder index : table.getIndexesBuilderList()) {
             if (index.getScope() == IndexScope.GLOBAL

@@ -6,6 +6,7 @@ import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.ExpressionKind;
 import io.kvasir.model.expression.KeyCondition;
 import io.kvasir.model.expression.KeyConditionExpression;
+import io.kvasir.model.expression.SearchCondition;
 import io.kvasir.model.expression.Substitutions;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
@@ -22,6 +23,7 @@ import io.kvasir.routing.request.PageOptions;
 import io.kvasir.routing.request.Query;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.Scan;
+import io.kvasir.routing.request.SearchVectors;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -109,6 +111,42 @@ public final class PagePreparation {
                 false,
                 page,
                 new Selection(selection.projection(), fetchesItems));
+    }
+
+    /// Returns the entries that a vector search covers, with its condition and projection.
+    public RangeScan search(ItemOrder order, SearchVectors request) {
+        Index index = order.index().orElseThrow();
+        int dimensions = index.vector().orElseThrow().dimensions();
+        if (request.vector().dimensions() != dimensions) {
+            throw new InvalidArgumentException(
+                    "Input search vector dimension %d does not match vector index dimension %d"
+                            .formatted(request.vector().dimensions(), dimensions));
+        }
+        Substitutions substitutions = Preparation.substitutions(request.substitutions());
+        Optional<BoundCondition> condition =
+                Optional.of(request.condition())
+                        .filter(text -> !text.isEmpty())
+                        .map(text ->
+                                preparation
+                                        .expressions()
+                                        .condition(ExpressionKind.SEARCH_CONDITION, text)
+                                        .bind(substitutions));
+        PageOptions page =
+                new PageOptions(
+                        request.condition(),
+                        request.projection(),
+                        request.substitutions(),
+                        0,
+                        Optional.empty(),
+                        false,
+                        request.options());
+        Selection selection = selection(order, Optional.empty(), page, substitutions);
+        substitutions.requireAllUsed();
+        KeyRange range =
+                SearchCondition.partitionKey(index, condition)
+                        .map(value -> KeyRange.ofPrefix(order.collection(List.of(value))))
+                        .orElseGet(() -> GlobalKey.keyspaceRange(index.keyspace()));
+        return scan(order, range, range, false, page, selection).orElseThrow();
     }
 
     private Optional<BoundCondition> filter(PageOptions page, Substitutions substitutions) {

@@ -26,6 +26,7 @@ import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.PutItem;
 import io.kvasir.routing.request.Query;
 import io.kvasir.routing.request.Scan;
+import io.kvasir.routing.request.SearchVectors;
 import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactWrite;
 import io.kvasir.routing.request.UpdateItem;
@@ -121,6 +122,11 @@ public final class DataMethods {
                                     RawPageResponse::getScannedCount,
                                     (request, limit) ->
                                             request.toBuilder().setLimit(limit).build()),
+                    DataMethod.of(
+                            DataGrpc.getSearchVectorsMethod(),
+                            SearchVectors.class,
+                            DataRequests::of,
+                            (reply, request, received) -> DataReplies.parsed(reply)),
                     DataMethod.of(
                             DataGrpc.getBatchGetItemMethod(),
                             BatchGet.class,

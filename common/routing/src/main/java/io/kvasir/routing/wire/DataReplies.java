@@ -20,6 +20,7 @@ import io.kvasir.proto.v1.ItemsOfTable;
 import io.kvasir.proto.v1.KeysOfTable;
 import io.kvasir.proto.v1.PageResponse;
 import io.kvasir.proto.v1.ReadOptions;
+import io.kvasir.proto.v1.SearchVectorsResponse;
 import io.kvasir.proto.v1.UnprocessedWrite;
 import io.kvasir.proto.v1.WriteItemResponse;
 import io.kvasir.routing.request.BatchGet;
@@ -29,6 +30,7 @@ import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetReply;
 import io.kvasir.routing.request.Page;
 import io.kvasir.routing.request.ReplyInfo;
+import io.kvasir.routing.request.SearchReply;
 import io.kvasir.routing.request.WriteReply;
 
 /// An encoder of `kvasir.v1.Data` responses. `of` keeps items as bytes, for the wire; `parsed`
@@ -125,6 +127,19 @@ public final class DataReplies {
             wire.addTables(items);
         }
         reply.unprocessed().forEach(keys -> wire.addUnprocessed(keys(keys)));
+        return wire.build();
+    }
+
+    public static SearchVectorsResponse parsed(SearchReply reply) {
+        SearchVectorsResponse.Builder wire =
+                SearchVectorsResponse.newBuilder()
+                        .setScannedCount(reply.scannedCount())
+                        .setInfo(info(reply.info()));
+        for (var match : reply.matches()) {
+            wire.addMatchesBuilder()
+                    .setItem(item(EncodedItem.of(StoredForm.plain(match.item().bytes()))))
+                    .setScore(match.score());
+        }
         return wire.build();
     }
 

@@ -3,6 +3,7 @@ package io.kvasir.routing.wire;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
+import io.kvasir.model.vector.PackedVector;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.MessageLimits;
 import io.kvasir.proto.v1.AttributeValue;
@@ -13,6 +14,7 @@ import io.kvasir.proto.v1.GetItemRequest;
 import io.kvasir.proto.v1.PutItemRequest;
 import io.kvasir.proto.v1.QueryRequest;
 import io.kvasir.proto.v1.ScanRequest;
+import io.kvasir.proto.v1.SearchVectorsRequest;
 import io.kvasir.proto.v1.UpdateItemRequest;
 import io.kvasir.routing.request.BatchGet;
 import io.kvasir.routing.request.BatchWrite;
@@ -27,6 +29,7 @@ import io.kvasir.routing.request.Query;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.ReturnValues;
 import io.kvasir.routing.request.Scan;
+import io.kvasir.routing.request.SearchVectors;
 import io.kvasir.routing.request.Substitutions;
 import io.kvasir.routing.request.UpdateItem;
 import io.kvasir.routing.request.WriteOptions;
@@ -137,6 +140,24 @@ public final class DataRequests {
                         startKey(wire.hasExclusiveStartKey(), wire.getExclusiveStartKey()),
                         wire.getCountOnly(),
                         read(wire.getOptions())));
+    }
+
+    public static SearchVectors of(SearchVectorsRequest wire) {
+        float[] vector = new float[wire.getVectorCount()];
+        for (int i = 0; i < vector.length; i++) {
+            vector[i] = wire.getVector(i);
+        }
+        return new SearchVectors(
+                new TableName(wire.getTable()),
+                wire.getIndex(),
+                PackedVector.of(vector),
+                wire.getTopK(),
+                wire.getSearchConditionExpression(),
+                wire.getProjectionExpression(),
+                substitutions(
+                        wire.getExpressionAttributeNamesMap(),
+                        wire.getExpressionAttributeValuesMap()),
+                read(wire.getOptions()));
     }
 
     private static Optional<ByIndex> index(String name, boolean wholeItems) {

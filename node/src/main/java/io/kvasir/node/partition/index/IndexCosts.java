@@ -1,6 +1,7 @@
 package io.kvasir.node.partition.index;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Limits;
 import io.kvasir.model.capacity.CapacityUnits;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.IndexUnits;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The write capacity that a write consumes in its table's indexes, by DynamoDB's rules. Putting,
 /// deleting or changing an entry costs as much as an item of its size. Changing its key costs a
-/// delete and a put, and an unchanged entry costs nothing.
+/// delete and a put, and an unchanged entry costs nothing. A vector index reports bytes instead.
 public final class IndexCosts {
     private IndexCosts() {}
 
@@ -29,11 +30,16 @@ public final class IndexCosts {
         List<IndexUnits> costs = new ArrayList<>();
         for (Index index : rules.indexes()) {
             if (index.state() != Index.State.DELETING) {
-                double units =
-                        units(
-                                entry(rules, index, itemKey, before),
-                                entry(rules, index, itemKey, after));
-                if (units > 0) {
+                Optional<IndexEntry> old = entry(rules, index, itemKey, before);
+                Optional<IndexEntry> present = entry(rules, index, itemKey, after);
+                double units = units(old, present);
+                if (units > 0 && index.isVector()) {
+                    int bytes =
+                            Math.max(
+                                    present.or(() -> old).orElseThrow().sizeBytes(),
+                                    Limits.VECTOR_METERED_BYTES_MIN);
+                    costs.add(new IndexUnits(index.name(), index.scope(), 0, bytes));
+                } else if (units > 0) {
                     costs.add(new IndexUnits(index.name(), index.scope(), units));
                 }
             }

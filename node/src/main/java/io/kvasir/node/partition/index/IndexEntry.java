@@ -9,9 +9,12 @@ import io.kvasir.model.table.Index;
 import io.kvasir.model.table.IndexKeys;
 import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.LocalIndexKeys;
+import io.kvasir.model.table.VectorValues;
+import io.kvasir.model.vector.PackedVector;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.proto.AttributeFinder;
+import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.ItemComparison;
 import io.kvasir.proto.StoredForm;
 import java.util.Collection;
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// The projection of one item into a secondary index.
 ///
 /// @param key the entry's global key, or the pointer of a local index
-/// @param attributes the projected attributes, as a serialized `kvasir.v1.Item`
+/// @param attributes the projected attributes, as a serialized `kvasir.v1.Item` or a [VectorEntry]
 /// @param sizeBytes the size by DynamoDB's rules
 public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
     /// @param rules the rules of the item's table
@@ -36,6 +39,9 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
             TableRules rules, Index index, Bytes itemKey, StoredItem item) {
         return key(index, itemKey, item)
                 .map(key -> {
+                    if (index.isVector()) {
+                        return ofVector(rules, index, key, item);
+                    }
                     if (index.projection().kind() == IndexProjection.Kind.ALL) {
                         return new IndexEntry(key, item.attributes(), item.sizeBytes());
                     }
@@ -45,6 +51,25 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
                             Bytes.ofOwned(StoredForm.of(projected).toByteArray()),
                             (int) ItemSize.of(projected));
                 });
+    }
+
+    private static IndexEntry ofVector(TableRules rules, Index index, Bytes key, StoredItem item) {
+        Item shown =
+                index.projection().kind() == IndexProjection.Kind.ALL
+                        ? ItemCodec.fromBytes(ItemCodec.toWire(item.attributes()))
+                        : projected(item, shown(rules, index));
+        String attribute = index.vector().orElseThrow().attribute();
+        float[] vector = VectorValues.vector(index, shown::get).orElseThrow();
+        Item others = shown.without(attribute);
+        return new IndexEntry(
+                key,
+                VectorEntry.of(
+                                PackedVector.of(vector),
+                                Bytes.ofOwned(StoredForm.of(others).toByteArray()))
+                        .stored(),
+                (int) ItemSize.of(others)
+                        + ItemSize.utf8Length(attribute)
+                        + vector.length * Float.BYTES);
     }
 
     /// Returns the item's key in an index, or empty if it is not in the index.
@@ -88,14 +113,22 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
         index.partitionKey().stream().map(KeyAttribute::name).forEach(names::add);
         index.sortKey().stream().map(KeyAttribute::name).forEach(names::add);
         names.addAll(index.projection().attributes());
+        index.vector().ifPresent(vector -> names.addAll(vector.attributes()));
         return names;
     }
 
     /// Whether a reader would see no difference between the two entries.
     boolean isSame(IndexEntry other) {
-        return key.equals(other.key)
-                && sizeBytes == other.sizeBytes
-                && ItemComparison.areEqual(attributes, other.attributes);
+        if (!key.equals(other.key) || sizeBytes != other.sizeBytes) {
+            return false;
+        }
+        if (!VectorEntry.is(attributes)) {
+            return ItemComparison.areEqual(attributes, other.attributes);
+        }
+        VectorEntry one = new VectorEntry(attributes);
+        VectorEntry two = new VectorEntry(other.attributes);
+        return one.vector().equals(two.vector())
+                && ItemComparison.areEqual(one.attributes(), two.attributes());
     }
 
     long bytes() {

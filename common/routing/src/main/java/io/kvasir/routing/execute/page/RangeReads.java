@@ -1,6 +1,7 @@
 package io.kvasir.routing.execute.page;
 
 import io.grpc.Deadline;
+import io.kvasir.proto.internal.v1.VectorSearch;
 import io.kvasir.routing.execute.CommittedItems;
 import io.kvasir.routing.execute.Execution;
 import java.util.List;
@@ -23,6 +24,13 @@ public final class RangeReads {
         return committed
                 .inPlace(List.of(scan.range()), deadline)
                 .thenCompose(inPlace -> page(scan, deadline));
+    }
+
+    /// Searches all entries of a vector index in the scan's range.
+    public CompletableFuture<SearchSlices> search(
+            RangeScan scan, VectorSearch search, Deadline deadline) {
+        return new SearchRun(execution, new SearchSlices(scan, search), scan.options(), deadline)
+                .run();
     }
 
     private CompletableFuture<RangePage> page(RangeScan scan, Deadline deadline) {

@@ -1,0 +1,54 @@
+package io.kvasir.node.partition.index;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.vector.PackedVector;
+import io.kvasir.model.vector.Scorer;
+import java.nio.ByteBuffer;
+
+/// The stored attributes of a vector index entry: a marker (1 B), the dimensions (2 B), a
+/// [PackedVector], and the other attributes as a serialized `kvasir.v1.Item`. The marker is not a
+/// valid protobuf tag, so no item begins with it. The layout must never change.
+public record VectorEntry(Bytes stored) {
+    private static final byte MARKER = 0;
+    private static final int VECTOR_OFFSET = 1 + Short.BYTES;
+
+    static VectorEntry of(PackedVector vector, Bytes attributes) {
+        return new VectorEntry(
+                Bytes.ofOwned(
+                        ByteBuffer.allocate(
+                                        VECTOR_OFFSET
+                                                + vector.bytes().length()
+                                                + attributes.length())
+                                .put(MARKER)
+                                .putShort((short) vector.dimensions())
+                                .put(vector.bytes().array())
+                                .put(attributes.array())
+                                .array()));
+    }
+
+    /// Whether stored attributes are those of a vector index entry.
+    public static boolean is(Bytes stored) {
+        return !stored.isEmpty() && stored.array()[0] == MARKER;
+    }
+
+    public int dimensions() {
+        return ByteBuffer.wrap(stored.array()).getShort(1);
+    }
+
+    public double score(Scorer scorer) {
+        return scorer.score(stored.array(), VECTOR_OFFSET);
+    }
+
+    public PackedVector vector() {
+        return new PackedVector(stored.first(attributesOffset()).from(VECTOR_OFFSET));
+    }
+
+    /// Returns all attributes except the vector, as a serialized `kvasir.v1.Item`.
+    public Bytes attributes() {
+        return stored.from(attributesOffset());
+    }
+
+    private int attributesOffset() {
+        return VECTOR_OFFSET + PackedVector.bytesOf(dimensions());
+    }
+}
