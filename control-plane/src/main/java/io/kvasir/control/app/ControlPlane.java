@@ -29,6 +29,7 @@ import io.kvasir.control.service.TableWaits;
 import io.kvasir.control.service.TablesService;
 import io.kvasir.control.service.TlsReports;
 import io.kvasir.control.verdict.ClusterHealth;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
@@ -348,6 +349,7 @@ public final class ControlPlane implements AutoCloseable {
                         new StrongRegions(parts.cluster()),
                         table -> shares.scaled(table, parts.cluster().nowNanos()),
                         (table, index) -> hotKeys.list(table, index, parts.cluster().nowNanos()),
+                        () -> parts.routers().below(Level.VECTOR_INDEXES),
                         InstantSource.system());
         return List.of(
                 tables,

@@ -14,6 +14,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.ConsoleCall;
@@ -91,6 +92,16 @@ public final class RouterLinks
 
     public List<ServerInfo> routers() {
         return reports().stream().map(RouterReport::getServer).toList();
+    }
+
+    /// Returns the names of the live routers whose builds do not support a level.
+    public List<String> below(Level needed) {
+        return reports().stream()
+                .filter(report -> !Level.ofWire(report.getBuildLevel()).has(needed))
+                .map(RouterReport::getServer)
+                .filter(ServerInfo::getAlive)
+                .map(ServerInfo::getId)
+                .toList();
     }
 
     /// The latest report of each router, by name.

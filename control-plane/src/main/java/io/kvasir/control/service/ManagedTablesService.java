@@ -16,6 +16,7 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ManagedCodec;
+import io.kvasir.proto.RequiredLevel;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.internal.v1.CreateManagedRequest;
 import io.kvasir.proto.internal.v1.GetTimeRequest;
@@ -83,6 +84,9 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                                     TableSettingsCodec.fromWire(request.getUpdate()),
                                     clock.instant());
                     requireNewRegions(update.name(), request.getStrongReplicas());
+                    if (RequiredLevel.createsVectorIndex(request.getUpdate())) {
+                        tables.requireCurrentRouters();
+                    }
                     Table changed = tables.run(new Command.ChangeManaged(update, request));
                     return request.hasFinishFill() ? waits.awaitCreated(changed) : changed;
                 });

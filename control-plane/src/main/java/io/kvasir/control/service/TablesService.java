@@ -38,6 +38,7 @@ import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.UpdateTableRequest;
 import java.time.InstantSource;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -60,10 +61,12 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
     private final StrongRegions regions;
     private final UnaryOperator<Table> scaled;
     private final BiFunction<Table, String, ListHotKeysResponse> hotKeys;
+    private final Supplier<List<String>> outdatedRouters;
     private final InstantSource clock;
 
     /// @param scaled applies auto scaling to the provisioned units of a table in a response
     /// @param hotKeys lists the hot keys of a table, or of its index with the given name
+    /// @param outdatedRouters lists the attached routers that predate vector indexes
     public TablesService(
             CommandLog commands,
             LeaderGate gate,
@@ -73,6 +76,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
             StrongRegions regions,
             UnaryOperator<Table> scaled,
             BiFunction<Table, String, ListHotKeysResponse> hotKeys,
+            Supplier<List<String>> outdatedRouters,
             InstantSource clock) {
         this.commands = commands;
         this.gate = gate;
@@ -82,6 +86,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
         this.regions = regions;
         this.scaled = scaled;
         this.hotKeys = hotKeys;
+        this.outdatedRouters = outdatedRouters;
         this.clock = clock;
     }
 
@@ -116,6 +121,9 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
         requireValidTags(TableSettingsCodec.fromWire(request.getSettings()).tags());
         gate.requireLeading();
         awaitLevel(RequiredLevel.of(request));
+        if (RequiredLevel.createsVectorIndex(request)) {
+            requireCurrentRouters();
+        }
         waits.awaitFree(name);
         return run(
                 new Command.CreateTable(
@@ -140,6 +148,9 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                     request.getIndexChangesList()
                             .forEach(change -> requireProjectedOnce(change.getCreate()));
                     awaitLevel(RequiredLevel.of(request));
+                    if (RequiredLevel.createsVectorIndex(request)) {
+                        requireCurrentRouters();
+                    }
                     TableName name = JobTable.requireOther(new TableName(request.getTable()));
                     TableChange change = TableSettingsCodec.fromWire(request);
                     requireValidTags(change.tagsPut());
@@ -168,6 +179,17 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                 throw new InvalidArgumentException(
                         "index '" + index.getName() + "' includes attribute '" + name + "' twice");
             }
+        }
+    }
+
+    /// The cluster level does not cover routers, and an older one would drop the vector definition
+    /// from the backups and shared settings that it writes.
+    void requireCurrentRouters() {
+        List<String> outdated = outdatedRouters.get();
+        if (!outdated.isEmpty()) {
+            throw new InvalidArgumentException(
+                    "vector indexes require all routers to be upgraded; these are not: "
+                            + String.join(", ", outdated));
         }
     }
 

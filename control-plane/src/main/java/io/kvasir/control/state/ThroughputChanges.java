@@ -52,6 +52,9 @@ final class ThroughputChanges {
                         "local index " + index.name() + " cannot have throughput settings");
             }
             check(state, "index " + index.name(), index.throughput(), index.capacity());
+            if (index.isVector() && index.state() != Index.State.DELETING) {
+                checkVector(state, table, index);
+            }
         }
     }
 
@@ -65,6 +68,17 @@ final class ThroughputChanges {
         if (settings.hasAutoScaling() && capacity instanceof Capacity.OnDemand) {
             throw new InvalidArgumentException(
                     "auto scaling requires provisioned capacity, but " + subject + " is on demand");
+        }
+    }
+
+    private static void checkVector(ClusterState state, Table table, Index index) {
+        state.requireLevel(Level.VECTOR_INDEXES, "Vector indexes");
+        if (table.settings().capacity() instanceof Capacity.Provisioned
+                || index.capacity() instanceof Capacity.Provisioned) {
+            throw new InvalidArgumentException(
+                    "vector index "
+                            + index.name()
+                            + " requires on-demand capacity (PAY_PER_REQUEST), for itself and its table");
         }
     }
 }

@@ -26,7 +26,7 @@ function explorer(table) {
   let method = 'Scan';
   const afterChange = (isChanged) => isChanged && found.reload();
   const found = results(keysOf(table).map((key) => key.name), (item) => editItem(table, item).then(afterChange));
-  const source = select({ '': 'Table', ...Object.fromEntries(table.indexes.map((index) => [index.name, `Index ${index.name}`])) }, '', { name: 'source', onchange: () => showKeys(method) });
+  const source = select({ '': 'Table', ...Object.fromEntries(table.indexes.filter((index) => !index.vector).map((index) => [index.name, `Index ${index.name}`])) }, '', { name: 'source', onchange: () => showKeys(method) });
   const direction = select({ '': 'Ascending', backward: 'Descending' });
   const order = Object.assign(field('Order', direction), { hidden: true });
   const keys = h('div', { id: 'keys', class: 'stack' });

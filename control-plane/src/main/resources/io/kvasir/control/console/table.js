@@ -13,7 +13,7 @@ const keyNames = (keys) => keys.map((key) => `${visible(key.name)} (${key.type})
 const INDEXES = [
   ['Name', (index) => h('p', {}, h('strong', {}, index.name), ` ${words(index.scope)}`)],
   STATE,
-  ['Key', (index) => h('p', {}, keyNames([...index.partitionKey, ...index.sortKey]))],
+  ['Key', (index) => h('p', {}, index.vector ? `${visible(index.vector.attribute)} (vector of ${index.vector.dimensions})` : keyNames([...index.partitionKey, ...index.sortKey]))],
   ['Projection', ({ projection }) => h('p', {}, projection.all ? 'all' : ['keys', ...projection.include?.names ?? []].map(visible).join(', '))],
   ['Capacity', (index) => h('p', {}, index.scope === 'GLOBAL' ? capacity(index) : 'the table’s')],
   ...FIGURES,

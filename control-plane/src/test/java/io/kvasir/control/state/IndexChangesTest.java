@@ -16,6 +16,9 @@ import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import io.kvasir.model.vector.DistanceFunction;
+import io.kvasir.model.vector.VectorDefinition;
+import io.kvasir.proto.IndexCodec;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -250,5 +253,41 @@ class IndexChangesTest {
                                 new StateRecord.ClusterPut(
                                         new ClusterMark(Level.OF_BUILD, new ClusterId(7)))));
         assertThat(StateCodec.snapshot(StateCodec.snapshot(unmarked))).isEqualTo(unmarked);
+    }
+
+    private static Index vectors(String name, String attribute, int dimensions) {
+        return index(name, Index.Scope.GLOBAL, "mail")
+                .with(
+                        new VectorDefinition(
+                                attribute, dimensions, DistanceFunction.COSINE, List.of()));
+    }
+
+    @Test
+    void vectorIndexWaitsForItsLevel() {
+        state = atLevel(Level.CHANGE_LOG);
+        assertRejected(create(vectors("near", "e", 3)), "Vector indexes require cluster level 8");
+        create();
+        assertRejected(
+                change(new IndexChange.Create(vectors("near", "e", 3))), "require cluster level 8");
+    }
+
+    @Test
+    void vectorIndexesMustAgreeWithOtherIndexes() {
+        state = atLevel(Level.VECTOR_INDEXES);
+        assertRejected(create(vectors("near", "id", 3)), "also a key or filter attribute");
+        assertRejected(create(vectors("near", "e", 3), vectors("far", "e", 4)), "has 4 dimensions");
+        create(vectors("near", "e", 3));
+        assertThat(only().vector()).isEqualTo(vectors("near", "e", 3).vector());
+    }
+
+    /// An older server or region ignores the field `vector`.
+    @Test
+    void vectorIndexWithoutItsDefinitionIsNoValidIndex() {
+        var wire = IndexCodec.toWire(vectors("near", "e", 3));
+
+        assertThat(IndexCodec.fromWire(wire)).isEqualTo(vectors("near", "e", 3));
+        assertRejected(
+                create(IndexCodec.fromWire(wire.toBuilder().clearVector().build())),
+                "has 0 attributes in its partition key");
     }
 }
