@@ -19,6 +19,7 @@ import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.PutItem;
 import io.kvasir.routing.request.Query;
 import io.kvasir.routing.request.Scan;
+import io.kvasir.routing.request.SearchVectors;
 import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactWrite;
 import io.kvasir.routing.request.UpdateItem;
@@ -28,6 +29,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -65,6 +67,7 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
                 case DeleteItem delete -> delete(delete);
                 case Query query -> query(query);
                 case Scan scan -> scan(scan);
+                case SearchVectors search -> search(search);
                 case BatchGet batch -> each(batch.parts(), this::batchGet);
                 case BatchWrite batch -> batchWrite(batch);
                 case TransactGet transaction -> each(transaction.items(), this::get);
@@ -127,6 +130,13 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
                     "Scan",
                     Resource.of(scan.table()).index(scan.index().map(ByIndex::index)),
                     (base, _) -> permissions.scan(base, scan));
+        }
+
+        CompletableFuture<?> search(SearchVectors search) {
+            return read(
+                    "SearchVectors",
+                    Resource.of(search.table()).index(Optional.of(search.index())),
+                    (base, table) -> permissions.search(base, table, search));
         }
 
         CompletableFuture<?> put(PutItem put) {

@@ -2,13 +2,16 @@ package io.kvasir.router.access;
 
 import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.ExpressionKind;
 import io.kvasir.model.expression.KeyCondition;
 import io.kvasir.model.expression.Path;
+import io.kvasir.model.expression.SearchCondition;
 import io.kvasir.model.expression.partiql.AttributeNames;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.table.Index;
 import io.kvasir.model.table.ItemOrder;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
@@ -19,6 +22,7 @@ import io.kvasir.routing.request.PageOptions;
 import io.kvasir.routing.request.Query;
 import io.kvasir.routing.request.ReturnValues;
 import io.kvasir.routing.request.Scan;
+import io.kvasir.routing.request.SearchVectors;
 import io.kvasir.routing.request.Substitutions;
 import io.kvasir.routing.request.WriteOptions;
 import java.util.Base64;
@@ -64,6 +68,25 @@ final class ItemPermissions {
 
     Permission scan(Permission permission, Scan scan) {
         return page(permission.onAllKeys(), scan.index(), scan.page(), Set.of());
+    }
+
+    /// The leading key of a search is the index's partition key. Scores reveal the vector
+    /// attribute, so it counts as read.
+    Permission search(Permission permission, Table table, SearchVectors search) {
+        Index index = ItemOrder.ofVectors(table, search.index()).index().orElseThrow();
+        Optional<BoundCondition> condition =
+                Optional.of(search.condition())
+                        .filter(text -> !text.isEmpty())
+                        .map(text ->
+                                expressions
+                                        .condition(ExpressionKind.SEARCH_CONDITION, text)
+                                        .bind(Preparation.substitutions(search.substitutions())));
+        Set<String> names = new LinkedHashSet<>(Set.of(index.vector().orElseThrow().attribute()));
+        condition.ifPresent(bound -> addHeads(bound.paths(), names));
+        addProjection(search.projection(), search.substitutions(), names);
+        return onValues(permission, SearchCondition.partitionKey(index, condition).stream())
+                .with(ConditionKey.ATTRIBUTES, names)
+                .with(ConditionKey.SELECT, selection(!search.projection().isEmpty(), true));
     }
 
     private Permission page(

@@ -1,6 +1,7 @@
 package io.kvasir.router.console;
 
 import io.kvasir.jobs.Job;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.JobReport;
 import io.kvasir.proto.internal.v1.RouterReport;
 import io.kvasir.proto.internal.v1.Traffic;
@@ -25,7 +26,7 @@ import java.util.regex.Pattern;
 public final class RouterReports implements Supplier<RouterReport> {
     /// Excludes administration, and stream reads that wait on purpose.
     private static final Pattern ITEM_OPERATION =
-            Pattern.compile(".*Item|Query|Scan|Transact.*|.*Execute.*");
+            Pattern.compile(".*Item|Query|Scan|SearchVectors|Transact.*|.*Execute.*");
 
     private static final int JOBS_MAX = 50;
 
@@ -42,7 +43,11 @@ public final class RouterReports implements Supplier<RouterReport> {
 
     public RouterReports(MeterRegistry registry, ServerInfo server, Supplier<List<Job>> jobs) {
         this.registry = registry;
-        this.identity = RouterReport.newBuilder().setServer(server).build();
+        this.identity =
+                RouterReport.newBuilder()
+                        .setServer(server)
+                        .setBuildLevel(Level.OF_BUILD.value())
+                        .build();
         this.jobs = jobs;
     }
 

@@ -47,13 +47,12 @@ import org.jspecify.annotations.Nullable;
 /// The registry of DynamoDB operations, both implemented and unsupported.
 public final class Operations {
     /// Operations of the service model that are not supported: global tables of version 2017.11.29,
-    /// Kinesis and vector search.
+    /// and Kinesis.
     public static final Set<String> NOT_SUPPORTED =
             Set.of(
                     "CreateGlobalTable",
                     "DisableKinesisStreamingDestination",
                     "EnableKinesisStreamingDestination",
-                    "SearchVectors",
                     "UpdateGlobalTable",
                     "UpdateGlobalTableSettings",
                     "UpdateKinesisStreamingDestination");

@@ -96,6 +96,7 @@ class SecuredRouterTest {
             Query | dynamodb:Query | things | @T key_condition_expression:'pk=:p' expression_attribute_values{key:':p' value{s:'a'}}
             Query | dynamodb:Query | things/index/none | @T index:'none'
             Scan | dynamodb:Scan | things/index/by-text | @T index:'by-text'
+            SearchVectors | dynamodb:SearchVectors | things/index/none | @T index:'none' vector:1 top_k:1
             BatchGetItem | dynamodb:BatchGetItem | things | tables{@T keys @K}
             BatchWriteItem | dynamodb:BatchWriteItem | things | writes{@T put @K}
             TransactWrite | dynamodb:PutItem | things | actions{put{@T}}

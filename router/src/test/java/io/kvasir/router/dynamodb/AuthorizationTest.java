@@ -64,6 +64,7 @@ class AuthorizationTest {
 
     private static final String OTHERS =
             """
+            SearchVectors | SearchVectors | @T/index/near | TableName:'tab',IndexName:'near',SearchVector:[{N:'1'}],TopK:1
             Scan | Scan | @T | TableName:'tab'
             Scan | Scan | @T/index/gsi | TableName:'tab',IndexName:'gsi'
             CreateTable | CreateTable | @T2 | TableName:'tab2',KeySchema:[{AttributeName:'a',KeyType:'HASH'}],AttributeDefinitions:[]
@@ -243,6 +244,31 @@ class AuthorizationTest {
         table.grant(EVERYTHING + ",{Effect:'Deny',Action:'dynamodb:CreateTable',Resource:'@T2'}");
         assertThat(table.asAnn(row.operation(), row.request()).contains(DENIED))
                 .isEqualTo(!row.operation().startsWith("Export"));
+    }
+
+    @Test
+    void leadingKeysConfineSearchesToTheHashValue() {
+        String index =
+                "VectorAttribute:{AttributeName:'e'},Dimensions:1,DistanceFunction:'COSINE',Projection:{ProjectionType:'ALL'}";
+        assertThat(
+                        table.asRoot(
+                                "CreateTable",
+                                "TableName:'vec',BillingMode:'PAY_PER_REQUEST',KeySchema:[{AttributeName:'a',KeyType:'HASH'}],AttributeDefinitions:[{AttributeName:'a',AttributeType:'S'}],"
+                                        + "VectorIndexes:[{IndexName:'whole',"
+                                        + index
+                                        + "},{IndexName:'own',SearchSchema:[{AttributeName:'a',SearchSchemaElementType:'HASH'}],"
+                                        + index
+                                        + "}]"))
+                .doesNotContain("Exception");
+        allowIf(OWN_ITEMS);
+        String search = "TableName:'vec',SearchVector:[{N:'1'}],TopK:1,IndexName:";
+        String own =
+                search
+                        + "'own',SearchConditionExpression:'a=:a',ExpressionAttributeValues:{':a':{S:'ann'}}";
+
+        assertThat(table.asAnn("SearchVectors", own)).contains("SearchResults");
+        assertThat(table.asAnn("SearchVectors", own.replace("ann", "bob"))).contains(DENIED);
+        assertThat(table.asAnn("SearchVectors", search + "'whole'")).contains(DENIED);
     }
 
     @Test

@@ -270,7 +270,10 @@ class DynamoDbEndpointTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"DynamoDB_20120810.CreateGlobalTable", "DynamoDB_20120810.SearchVectors"})
+            strings = {
+                "DynamoDB_20120810.CreateGlobalTable",
+                "DynamoDB_20120810.UpdateGlobalTable"
+            })
     void reportsUnsupportedOperation(String target) throws Exception {
         HttpResponse<String> reply =
                 send(

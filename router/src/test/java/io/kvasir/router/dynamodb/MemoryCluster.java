@@ -64,6 +64,8 @@ import io.kvasir.routing.request.Query;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.ReplyInfo;
 import io.kvasir.routing.request.Scan;
+import io.kvasir.routing.request.SearchReply;
+import io.kvasir.routing.request.SearchVectors;
 import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactGetReply;
 import io.kvasir.routing.request.TransactWrite;
@@ -165,11 +167,20 @@ final class MemoryCluster implements DataPlane, TableAdmin {
                     case DeleteItem delete -> delete(delete, caller);
                     case Query query -> query(query, caller);
                     case Scan scan -> scan(scan, caller);
+                    case SearchVectors search -> search(search);
                     case BatchGet batch -> batchGet(batch, caller);
                     case BatchWrite batch -> batchWrite(batch, caller);
                     case TransactGet transaction -> transactGet(transaction, caller);
                     case TransactWrite transaction -> transactWrite(transaction, caller);
                 };
+    }
+
+    /// Searches need storage nodes, so this only looks for the index.
+    private CompletableFuture<SearchReply> search(SearchVectors request) {
+        return respond(() -> {
+            var _ = ItemOrder.ofVectors(table(request.table()), request.index());
+            return new SearchReply(List.of(), 0, 0, ReplyInfo.NONE);
+        });
     }
 
     @Override

@@ -79,9 +79,6 @@ class ServiceModelTest {
                     Map.entry(
                             "BatchWriteItem.RequestItems length", "DynamoDB words it differently"));
 
-    /// Structures of unsupported features, whose members are not parsed.
-    private static final Set<String> NOT_READ = Set.of("VectorIndex", "VectorIndexUpdate");
-
     /// Members of unsupported features, which never cause a rejection.
     private static final Set<String> NOT_CHECKED =
             Set.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
@@ -170,9 +167,7 @@ class ServiceModelTest {
     }
 
     private void structure(Shape.Structure ours, StructureShape theirs, String at) {
-        if (NOT_READ.contains(ours.name())) {
-            return;
-        }
+
         Set<String> names = new TreeSet<>();
         ours.members().forEach(member -> names.add(member.name()));
         for (String name : new TreeSet<>(theirs.getMemberNames())) {

@@ -96,6 +96,7 @@ public enum ConsumedCapacity {
             reply.endObject();
             indexes(reply, "LocalSecondaryIndexes", units, Index.Scope.LOCAL, use);
             indexes(reply, "GlobalSecondaryIndexes", units, Index.Scope.GLOBAL, use);
+            vectorIndexes(reply, units);
         }
     }
 
@@ -103,7 +104,9 @@ public enum ConsumedCapacity {
             JsonReply reply, String member, TableUnits units, Index.Scope scope, @Nullable Use use)
             throws IOException {
         List<IndexUnits> indexes =
-                units.indexes().stream().filter(each -> each.scope() == scope).toList();
+                units.indexes().stream()
+                        .filter(each -> each.scope() == scope && each.vectorBytes() == 0)
+                        .toList();
         if (indexes.isEmpty()) {
             return;
         }
@@ -111,6 +114,21 @@ public enum ConsumedCapacity {
         for (IndexUnits each : indexes) {
             reply.startObject(each.index());
             units(reply, each.units(), use);
+            reply.endObject();
+        }
+        reply.endObject();
+    }
+
+    private static void vectorIndexes(JsonReply reply, TableUnits units) throws IOException {
+        List<IndexUnits> indexes =
+                units.indexes().stream().filter(each -> each.vectorBytes() > 0).toList();
+        if (indexes.isEmpty()) {
+            return;
+        }
+        reply.startObject("VectorIndexes");
+        for (IndexUnits each : indexes) {
+            reply.startObject(each.index());
+            reply.fraction("VectorWriteRequestBytes", each.vectorBytes());
             reply.endObject();
         }
         reply.endObject();

@@ -179,5 +179,34 @@ public final class Shapes {
                                     structure("DeleteGlobalSecondaryIndexAction")
                                             .require("IndexName", INDEX)));
 
+    public static final Shape VECTOR_INDEXES = listOf(vectorIndex("VectorIndex"));
+    public static final Shape VECTOR_INDEX_UPDATES =
+            listOf(
+                    structure("VectorIndexUpdate")
+                            .with("Create", vectorIndex("CreateVectorIndexAction"))
+                            .with(
+                                    "Delete",
+                                    structure("DeleteVectorIndexAction")
+                                            .require("IndexName", INDEX)));
+
     private Shapes() {}
+
+    private static Shape vectorIndex(String name) {
+        Shape element =
+                structure("SearchSchemaElement")
+                        .require(
+                                "AttributeName",
+                                text().lengths(-1, Limits.ATTRIBUTE_NAME_BYTES_MAX))
+                        .require("SearchSchemaElementType", oneOf("HASH", "INLINE_FILTER"));
+        return structure(name)
+                .require("IndexName", INDEX)
+                .require(
+                        "VectorAttribute",
+                        structure("VectorAttributeDefinition")
+                                .require("AttributeName", text().lengths(1, 255)))
+                .with("SearchSchema", listOf(element, 1, -1))
+                .require("Projection", PROJECTION)
+                .require("Dimensions", Shape.wholeLong(1))
+                .require("DistanceFunction", oneOf("DOT_PRODUCT", "COSINE", "EUCLIDEAN"));
+    }
 }

@@ -39,7 +39,11 @@ public final class ExpressionCheck {
         @Nullable String update = request.text("UpdateExpression");
         @Nullable String condition = request.text("ConditionExpression");
         @Nullable String keys = request.text("KeyConditionExpression");
-        @Nullable String filter = request.text("FilterExpression");
+        ExpressionKind filterKind =
+                request.has("SearchConditionExpression")
+                        ? ExpressionKind.SEARCH_CONDITION
+                        : ExpressionKind.FILTER;
+        @Nullable String filter = request.text(filterKind.parameterName());
         @Nullable String projection = request.text("ProjectionExpression");
         Optional<KeyConditionExpression.Bound> bound;
         checkUpdate(update, placeholders, wording);
@@ -52,7 +56,7 @@ public final class ExpressionCheck {
                             ? Optional.empty()
                             : Optional.of(cache.keyCondition(keys).bind(placeholders));
             if (filter != null) {
-                cache.condition(ExpressionKind.FILTER, filter).bind(placeholders);
+                cache.condition(filterKind, filter).bind(placeholders);
             }
             if (projection != null) {
                 cache.projection(projection).bind(placeholders);

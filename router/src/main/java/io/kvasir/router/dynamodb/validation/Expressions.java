@@ -7,6 +7,7 @@ import java.util.Optional;
 /// The validated expressions of a request. An empty string means that the expression is absent.
 ///
 /// @param keys the parsed key condition
+/// @param filter the filter of a page, or the condition of a vector search
 public record Expressions(
         String update,
         String condition,

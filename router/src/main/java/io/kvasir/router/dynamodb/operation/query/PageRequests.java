@@ -64,6 +64,11 @@ final class PageRequests {
 
     /// Returns the order of the read: the table's key or the named index.
     static ItemOrder order(Structure request, Table table) {
+        if (table.index(request.text("IndexName", "")).filter(Index::isVector).isPresent()) {
+            throw DynamoDbException.validation(
+                    request.shape().name().replace("Input", "")
+                            + " operation not supported on this index type.");
+        }
         ItemOrder order;
         try {
             order = ItemOrder.of(table, Optional.ofNullable(request.text("IndexName")));

@@ -6,7 +6,7 @@ import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
 import java.util.List;
 
-/// The list of paginated read operations.
+/// The list of the operations that read many items: queries, scans and searches.
 public final class QueryOperations {
     private QueryOperations() {}
 
@@ -16,6 +16,11 @@ public final class QueryOperations {
                         .checkingFirst(request -> ParameterCheck.operator(request, ""))
                         .costing(Operation.Cost.LARGE_READ),
                 Operation.blocking(ScanHandler.INPUT, AccessRule.PRECHECK, new ScanHandler(core))
+                        .costing(Operation.Cost.LARGE_READ),
+                Operation.blocking(
+                                SearchVectorsHandler.INPUT,
+                                AccessRule.PRECHECK,
+                                new SearchVectorsHandler(core))
                         .costing(Operation.Cost.LARGE_READ));
     }
 }

@@ -1,6 +1,5 @@
 package io.kvasir.router.dynamodb.operation.table;
 
-import static io.kvasir.router.dynamodb.shape.Shape.listOf;
 import static io.kvasir.router.dynamodb.shape.Shape.structure;
 import static io.kvasir.router.dynamodb.shape.Shape.text;
 
@@ -60,11 +59,11 @@ public record CreateTableHandler(Core core, TableArn arn, InstantSource clock)
                             .with("OnDemandThroughput", Shapes.ON_DEMAND_THROUGHPUT)
                             .with("GlobalTableSourceArn", text())
                             .with("GlobalTableSettingsReplicationMode", text())
-                            .with("VectorIndexes", listOf(structure("VectorIndex"))));
+                            .with("VectorIndexes", Shapes.VECTOR_INDEXES));
 
     /// Parameters that are not supported yet.
     private static final List<String> UNSUPPORTED =
-            List.of("VectorIndexes", "GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
+            List.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
 
     static void checkName(Structure request) {
         TableNameCheck.requirePresent(request);
@@ -155,7 +154,9 @@ public record CreateTableHandler(Core core, TableArn arn, InstantSource clock)
         KeySchemaCheck.check(elements, defined);
         KeySchemaCheck.checkDefinedOnce(defined);
         boolean indexed =
-                request.has("LocalSecondaryIndexes") || request.has("GlobalSecondaryIndexes");
+                request.has("LocalSecondaryIndexes")
+                        || request.has("GlobalSecondaryIndexes")
+                        || !request.structures(VectorIndexes.MEMBER).isEmpty();
         if (!indexed && keys.size() != defined.size()) {
             throw invalid(
                     "Number of attributes in KeySchema does not exactly match number of attributes"

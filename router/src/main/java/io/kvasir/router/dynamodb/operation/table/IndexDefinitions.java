@@ -37,6 +37,8 @@ final class IndexDefinitions {
         if (request.has("GlobalSecondaryIndexes")) {
             definitions.global(request.structures("GlobalSecondaryIndexes"));
         }
+        request.structures(VectorIndexes.MEMBER).forEach(definitions::checkName);
+        definitions.indexes.addAll(VectorIndexes.ofNew(request));
         return definitions.indexes;
     }
 
@@ -173,6 +175,10 @@ final class IndexDefinitions {
         // DynamoDB lists the names in HashSet order.
         Set<String> used = new HashSet<>(KeySchemaCheck.names(request.structures("KeySchema")));
         wanted.forEach(index -> used.addAll(KeySchemaCheck.names(index.structures("KeySchema"))));
+        for (Structure index : request.structures(VectorIndexes.MEMBER)) {
+            wanted.add(index);
+            used.addAll(KeySchemaCheck.names(index.structures("SearchSchema")));
+        }
         if (!wanted.isEmpty() && !used.containsAll(defined)) {
             throw invalid(
                     "Some AttributeDefinitions are not used. AttributeDefinitions: "

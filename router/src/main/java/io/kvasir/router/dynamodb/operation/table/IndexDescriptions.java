@@ -10,17 +10,18 @@ import io.kvasir.router.dynamodb.operation.TableArn;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// A writer for the secondary indexes in a table description.
 record IndexDescriptions(Table table, TableArn arn, Instant now) {
     void write(JsonReply reply) throws IOException {
-        write(reply, "GlobalSecondaryIndexes", Index.Scope.GLOBAL);
-        write(reply, "LocalSecondaryIndexes", Index.Scope.LOCAL);
+        write(reply, "GlobalSecondaryIndexes", index -> index.isGlobal() && !index.isVector());
+        write(reply, "LocalSecondaryIndexes", index -> !index.isGlobal());
+        write(reply, VectorIndexes.MEMBER, Index::isVector);
     }
 
-    private void write(JsonReply reply, String member, Index.Scope scope) throws IOException {
-        List<Index> indexes =
-                table.indexes().stream().filter(index -> index.scope() == scope).toList();
+    private void write(JsonReply reply, String member, Predicate<Index> kind) throws IOException {
+        List<Index> indexes = table.indexes().stream().filter(kind).toList();
         if (indexes.isEmpty()) {
             return;
         }
@@ -35,6 +36,22 @@ record IndexDescriptions(Table table, TableArn arn, Instant now) {
 
     private void write(JsonReply reply, Index index) throws IOException {
         reply.text("IndexName", index.name());
+        if (index.isVector()) {
+            VectorIndexes.write(reply, index);
+        } else {
+            keySchema(reply, index);
+        }
+        projection(reply, index.projection());
+        if (index.isGlobal()) {
+            state(reply, index);
+        }
+        TableSize size = index.size().orElse(TableSize.NONE);
+        reply.whole("IndexSizeBytes", size.bytes());
+        reply.whole("ItemCount", size.items());
+        reply.text("IndexArn", arn.of(table.name().value()) + "/index/" + index.name());
+    }
+
+    private static void keySchema(JsonReply reply, Index index) throws IOException {
         reply.startList("KeySchema");
         for (KeyAttribute key : index.partitionKey()) {
             key(reply, key, "HASH");
@@ -43,15 +60,6 @@ record IndexDescriptions(Table table, TableArn arn, Instant now) {
             key(reply, key, "RANGE");
         }
         reply.endList();
-        projection(reply, index.projection());
-        if (index.isGlobal()) {
-            state(reply, index);
-            TableDescription.throughput(reply, index.capacity(), index.history(), now);
-        }
-        TableSize size = index.size().orElse(TableSize.NONE);
-        reply.whole("IndexSizeBytes", size.bytes());
-        reply.whole("ItemCount", size.items());
-        reply.text("IndexArn", arn.of(table.name().value()) + "/index/" + index.name());
     }
 
     static void key(JsonReply reply, KeyAttribute key, String type) throws IOException {
@@ -69,7 +77,10 @@ record IndexDescriptions(Table table, TableArn arn, Instant now) {
         if (!isNew && state == Index.State.CREATING) {
             reply.flag("Backfilling", true);
         }
-        WarmThroughputs.write(reply, index.throughput(), index.capacity(), state.name());
+        if (!index.isVector()) {
+            WarmThroughputs.write(reply, index.throughput(), index.capacity(), state.name());
+            TableDescription.throughput(reply, index.capacity(), index.history(), now);
+        }
     }
 
     private static void projection(JsonReply reply, IndexProjection projection) throws IOException {

@@ -88,6 +88,7 @@ final class IndexUpdates {
                                 changes.add(new IndexChange.Update(index.name(), capacity)));
             }
         }
+        changes.addAll(VectorIndexes.changes(request, table));
         changes.addAll(ofBillingMode(changes));
         return changes;
     }
@@ -112,6 +113,7 @@ final class IndexUpdates {
         for (Index index : table.indexes()) {
             boolean fits =
                     !index.isGlobal()
+                            || index.isVector()
                             || index.state() == Index.State.DELETING
                             || index.capacity() instanceof Capacity.OnDemand == onDemand
                             || changes.stream()
@@ -197,7 +199,7 @@ final class IndexUpdates {
                                 DynamoDbException.of(
                                         DynamoDbErrorType.RESOURCE_NOT_FOUND,
                                         "Requested resource not found"));
-        if (!index.isGlobal()) {
+        if (!index.isGlobal() || index.isVector()) {
             throw DynamoDbException.validation(
                     "Cannot " + verb + " an index that is not a GlobalSecondaryIndex: " + name);
         }

@@ -1,8 +1,5 @@
 package io.kvasir.router.dynamodb.operation.table;
 
-import static io.kvasir.router.dynamodb.shape.Shape.listOf;
-import static io.kvasir.router.dynamodb.shape.Shape.structure;
-
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.table.Capacity;
@@ -33,15 +30,13 @@ public final class RestoreOverrides {
                 .with("ProvisionedThroughputOverride", Shapes.PROVISIONED_THROUGHPUT)
                 .with("OnDemandThroughputOverride", Shapes.ON_DEMAND_THROUGHPUT)
                 .with("SSESpecificationOverride", Shapes.SSE_SPECIFICATION)
-                .with("VectorIndexOverride", listOf(structure("VectorIndex")));
+                .with("VectorIndexOverride", Shapes.VECTOR_INDEXES);
     }
 
     /// @param source the table's definition at the restored time
     public static RestoreTableRequest.Builder of(Structure request, Table source) {
         Structure overrides = request.withoutSuffix("Override");
-        if (!overrides.structures("VectorIndex").isEmpty()) {
-            throw invalid("VectorIndexOverride is not yet supported");
-        }
+
         Unsupported.checkEncryption(overrides);
         RestoreTableRequest.Builder restore = RestoreTableRequest.newBuilder();
         Optional.ofNullable(overrides.structure("SSESpecification"))
@@ -71,6 +66,12 @@ public final class RestoreOverrides {
             var kept = restore.getLocalIndexesBuilder();
             for (Structure index : overrides.structures("LocalSecondaryIndex")) {
                 kept.addIndexes(IndexCodec.toWire(matching(index, source, Index.Scope.LOCAL)));
+            }
+        }
+        if (overrides.has("VectorIndex")) {
+            var kept = restore.getVectorIndexesBuilder();
+            for (Structure index : overrides.structures("VectorIndex")) {
+                kept.addIndexes(IndexCodec.toWire(VectorIndexes.matching(index, source)));
             }
         }
         return restore;
@@ -115,6 +116,7 @@ public final class RestoreOverrides {
         List<String> keys = KeySchemaCheck.names(wanted.structures("KeySchema"));
         IndexProjection projection = IndexDefinitions.projection(wanted);
         return source.index(name)
+                .filter(index -> !index.isVector())
                 .filter(index -> index.scope() == scope && keyNames(index).equals(keys))
                 .filter(index ->
                         index.projection().kind() == projection.kind()

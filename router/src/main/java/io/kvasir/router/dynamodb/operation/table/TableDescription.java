@@ -151,11 +151,7 @@ public record TableDescription(Table table, TableArn arn, Instant now, String re
         Set<KeyAttribute> keys = new LinkedHashSet<>();
         keys.add(table.keySchema().partitionKey());
         table.keySchema().sortKey().ifPresent(keys::add);
-        table.indexes()
-                .forEach(index -> {
-                    keys.addAll(index.partitionKey());
-                    keys.addAll(index.sortKey());
-                });
+        table.indexes().forEach(index -> keys.addAll(index.typedAttributes()));
         return keys;
     }
 

@@ -1,6 +1,5 @@
 package io.kvasir.router.dynamodb.operation.table;
 
-import static io.kvasir.router.dynamodb.shape.Shape.listOf;
 import static io.kvasir.router.dynamodb.shape.Shape.structure;
 import static io.kvasir.router.dynamodb.shape.Shape.text;
 
@@ -48,9 +47,7 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
                                     .with("OnDemandThroughput", Shapes.ON_DEMAND_THROUGHPUT)
                                     .with("WarmThroughput", Shapes.WARM_THROUGHPUT)
                                     .with("GlobalTableSettingsReplicationMode", text())
-                                    .with(
-                                            "VectorIndexUpdates",
-                                            listOf(structure("VectorIndexUpdate")))));
+                                    .with(VectorIndexes.UPDATES, Shapes.VECTOR_INDEX_UPDATES)));
 
     private static final List<String> CHANGES =
             List.of(
@@ -61,8 +58,7 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
                     WarmThroughputs.MEMBER);
 
     /// Parameters that are not supported yet.
-    private static final List<String> UNSUPPORTED =
-            List.of("GlobalTableSettingsReplicationMode", "VectorIndexUpdates");
+    private static final List<String> UNSUPPORTED = List.of("GlobalTableSettingsReplicationMode");
 
     static void authorize(String action, Structure request, RequestGuard guard) {
         guard.require(Permission.dynamoDb(action, AccessRule.table(request)));
@@ -151,7 +147,9 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
             }
         }
         boolean changes =
-                CHANGES.stream().anyMatch(request::has) || TableSettingMember.isAnyIn(request);
+                CHANGES.stream().anyMatch(request::has)
+                        || TableSettingMember.isAnyIn(request)
+                        || !request.structures(VectorIndexes.UPDATES).isEmpty();
         boolean emptyList =
                 request.has(IndexUpdates.MEMBER)
                         && request.structures(IndexUpdates.MEMBER).isEmpty();

@@ -162,7 +162,10 @@ public final class AutoScalingOperations {
             reply.text("ReplicaStatus", table.state().name());
             write(reply, "Replica", table.settings().throughput());
             reply.startList("GlobalSecondaryIndexes");
-            for (Index index : table.indexes().stream().filter(Index::isGlobal).toList()) {
+            for (Index index :
+                    table.indexes().stream()
+                            .filter(each -> each.isGlobal() && !each.isVector())
+                            .toList()) {
                 reply.startObject();
                 reply.text("IndexName", index.name());
                 reply.text("IndexStatus", index.state().name());

@@ -92,7 +92,7 @@ public final class InsightsOperations {
                             table.settings().throughput().insights(),
                             table.history()));
             for (Index index : table.indexes()) {
-                if (index.isGlobal()) {
+                if (index.isGlobal() && !index.isVector()) {
                     entries.add(
                             new Entry(
                                     table.name(),

@@ -44,7 +44,7 @@ final class TransferShapes {
                     .with("OnDemandThroughput", Shapes.ON_DEMAND_THROUGHPUT)
                     .with("SSESpecification", Shapes.SSE_SPECIFICATION)
                     .with("GlobalSecondaryIndexes", Shapes.GLOBAL_INDEXES)
-                    .with("VectorIndexes", listOf(structure("VectorIndex")));
+                    .with("VectorIndexes", Shapes.VECTOR_INDEXES);
 
     static final Shape.Structure EXPORT =
             structure("ExportTableToPointInTimeInput")
