@@ -16,16 +16,18 @@ final class Indexes {
     /// @param table the table's partition key, which local indexes share
     static Index of(TableIndex index, List<KeyAttribute> table) {
         boolean isLocal = index.scope() == TableIndex.Scope.LOCAL;
-        return new Index(
-                index.name(),
-                isLocal ? Index.Scope.LOCAL : Index.Scope.GLOBAL,
-                0,
-                new KeyspaceId(0),
-                isLocal && index.partitionKey().isEmpty() ? table : index.partitionKey(),
-                index.sortKey(),
-                projection(index),
-                Capacity.OnDemand.UNLIMITED,
-                Index.State.CREATING);
+        Index plain =
+                new Index(
+                        index.name(),
+                        isLocal ? Index.Scope.LOCAL : Index.Scope.GLOBAL,
+                        0,
+                        new KeyspaceId(0),
+                        isLocal && index.partitionKey().isEmpty() ? table : index.partitionKey(),
+                        index.sortKey(),
+                        projection(index),
+                        Capacity.OnDemand.UNLIMITED,
+                        Index.State.CREATING);
+        return index.vector().map(plain::with).orElse(plain);
     }
 
     private static IndexProjection projection(TableIndex index) {
@@ -59,6 +61,7 @@ final class Indexes {
                     case CREATING -> TableIndex.State.CREATING;
                     case ACTIVE -> TableIndex.State.ACTIVE;
                     case DELETING -> TableIndex.State.DELETING;
-                });
+                },
+                index.vector());
     }
 }

@@ -121,6 +121,16 @@ public final class KvasirAsyncClient {
                 reply -> Replies.of(reply, request.read().session()));
     }
 
+    /// Finds the items of a vector index that are nearest to a vector.
+    public CompletableFuture<SearchResult> search(SearchVectors request) {
+        return calls.send(
+                DataGrpc.getSearchVectorsMethod(),
+                () -> requests.of(request),
+                Kind.READ,
+                request.read().timeout(),
+                reply -> Replies.of(reply, request.read().session()));
+    }
+
     /// Reads items by key, retrying unprocessed keys until the deadline.
     public CompletableFuture<BatchGetResult> batchGet(BatchGet request) {
         if (cache != null && ClientCache.serves(request)) {

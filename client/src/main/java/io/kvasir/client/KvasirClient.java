@@ -128,6 +128,11 @@ public final class KvasirClient implements AutoCloseable {
         return await(async.scan(request));
     }
 
+    /// Finds the items of a vector index that are nearest to a vector.
+    public SearchResult search(SearchVectors request) {
+        return await(async.search(request));
+    }
+
     /// Writes atomically across any tables.
     ///
     /// @throws TransactionCanceledException with a reason for each action

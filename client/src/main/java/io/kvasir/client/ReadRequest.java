@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// The options that all reads share. Immutable: each method returns a modified copy.
 public sealed interface ReadRequest<T extends ReadRequest<T>>
-        permits GetItem, Query, Scan, BatchGet, ExecuteStatement {
+        permits GetItem, Query, Scan, SearchVectors, BatchGet, ExecuteStatement {
     ReadSettings read();
 
     T withRead(ReadSettings settings);

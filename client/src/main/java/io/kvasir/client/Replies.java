@@ -8,6 +8,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.GetItemResponse;
 import io.kvasir.proto.v1.ListTablesResponse;
 import io.kvasir.proto.v1.PageResponse;
+import io.kvasir.proto.v1.SearchVectorsResponse;
 import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.WriteItemResponse;
 import java.time.Duration;
@@ -46,6 +47,17 @@ final class Replies {
                 reply.hasLastEvaluatedKey()
                         ? Optional.of(Cursor.of(reply.getLastEvaluatedKey()))
                         : Optional.empty(),
+                info(reply.getInfo(), session));
+    }
+
+    static SearchResult of(SearchVectorsResponse reply, Optional<Session> session) {
+        return new SearchResult(
+                reply.getMatchesList().stream()
+                        .map(match ->
+                                new SearchResult.Match(
+                                        ItemCodec.fromWire(match.getItem()), match.getScore()))
+                        .toList(),
+                reply.getScannedCount(),
                 info(reply.getInfo(), session));
     }
 

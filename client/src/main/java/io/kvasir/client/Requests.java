@@ -23,6 +23,7 @@ import io.kvasir.proto.v1.PutItemRequest;
 import io.kvasir.proto.v1.QueryRequest;
 import io.kvasir.proto.v1.ReadOptions;
 import io.kvasir.proto.v1.ScanRequest;
+import io.kvasir.proto.v1.SearchVectorsRequest;
 import io.kvasir.proto.v1.UpdateItemRequest;
 import io.kvasir.proto.v1.UpdateTableRequest;
 import java.util.List;
@@ -138,6 +139,21 @@ final class Requests {
         page.start().ifPresent(cursor -> wire.setExclusiveStartKey(cursor.key()));
         request.index().ifPresent(wire::setIndex);
         return wire.build();
+    }
+
+    SearchVectorsRequest of(SearchVectors request) {
+        Expression all = request.condition().joined(request.projection(), "");
+        return SearchVectorsRequest.newBuilder()
+                .setTable(request.table())
+                .setIndex(request.index())
+                .addAllVector(request.vector())
+                .setTopK(request.topK())
+                .setSearchConditionExpression(request.condition().text())
+                .setProjectionExpression(request.projection().text())
+                .putAllExpressionAttributeNames(names(all))
+                .putAllExpressionAttributeValues(values(all))
+                .setOptions(options(request.read()))
+                .build();
     }
 
     io.kvasir.proto.v1.BatchWrite of(BatchWrite.Write write) {

@@ -12,13 +12,19 @@ import org.jspecify.annotations.Nullable;
 final class IndexSelection {
     private IndexSelection() {}
 
-    /// @param name null for all indexes of the table
+    /// @param name null for all indexes of the table except vector indexes
     /// @throws InvalidArgumentException if no index matches
     static List<TableIndex> of(TableDescription table, @Nullable String name) {
         List<TableIndex> chosen =
                 table.indexes().stream()
                         .filter(index -> name == null || index.name().equals(name))
+                        .filter(index -> index.vector().isEmpty())
                         .toList();
+        if (table.indexes().stream()
+                .anyMatch(index -> index.name().equals(name) && index.vector().isPresent())) {
+            throw new InvalidArgumentException(
+                    "index " + name + " is a vector index, which this command does not support");
+        }
         if (chosen.isEmpty()) {
             throw new InvalidArgumentException(
                     "table "

@@ -29,12 +29,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "item",
         description =
-                "Read and write items: put, get, delete, update, query, scan, batch,"
+                "Read and write items: put, get, delete, update, query, scan, search, batch,"
                         + " transact.",
         subcommands = {
             UpdateCommand.class,
             QueryCommand.class,
             ScanCommand.class,
+            SearchCommand.class,
             BatchCommand.class,
             TransactCommand.class
         },

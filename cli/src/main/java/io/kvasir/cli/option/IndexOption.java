@@ -43,6 +43,11 @@ public final class IndexOption {
         if (index == null) {
             return Optional.empty();
         }
+        if (table.indexes().stream()
+                .anyMatch(each -> each.name().equals(index) && each.vector().isPresent())) {
+            throw new InvalidArgumentException(
+                    "index '" + index + "' is a vector index; use `kvasir item search`");
+        }
         return Optional.of(
                 table.indexes().stream()
                         .filter(each -> each.name().equals(index))

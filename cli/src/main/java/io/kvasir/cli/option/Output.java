@@ -6,6 +6,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.PageResult;
 import io.kvasir.client.ReplyInfo;
+import io.kvasir.client.SearchResult;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.proto.ItemCodec;
@@ -80,6 +81,41 @@ public final class Output {
             }
         }
         screen.err().println(summary(page));
+    }
+
+    public void matches(Screen screen, SearchResult result) {
+        if (isJson()) {
+            Json matches =
+                    Json.array(
+                            result.matches(),
+                            match ->
+                                    Json.object()
+                                            .put("score", match.score())
+                                            .put("item", json(match.item())));
+            screen.out()
+                    .println(
+                            Json.object()
+                                    .put("matches", matches)
+                                    .put("scannedCount", result.scannedCount())
+                                    .put("stalenessMs", result.info().staleness().toMillis())
+                                    .text());
+            return;
+        }
+        TextTable table = new TextTable(List.of("score", "item"));
+        for (SearchResult.Match match : result.matches()) {
+            table.row(
+                    List.of(
+                            Float.toString((float) match.score()),
+                            JsonItems.write(match.item(), format())));
+        }
+        screen.out().print(table.rendered(screen.columns()));
+        screen.err()
+                .println(
+                        result.matches().size()
+                                + " items of "
+                                + result.scannedCount()
+                                + " read"
+                                + staleness(result.info()));
     }
 
     private Json json(PageResult page) {

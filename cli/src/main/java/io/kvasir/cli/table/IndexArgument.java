@@ -3,8 +3,10 @@ package io.kvasir.cli.table;
 import io.kvasir.client.TableIndex;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
+import io.kvasir.model.vector.VectorDefinition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /// A parser of index arguments: `name=partition,…/sort,…` for a GSI, and `name=/sort` for an LSI.
 final class IndexArgument {
@@ -43,8 +45,18 @@ final class IndexArgument {
         return attributes;
     }
 
-    /// The index's keys in the syntax of `parse`.
+    /// The index's keys in the syntax of `parse`, or the definition of a vector index.
     static String shown(TableIndex index) {
+        if (index.vector().isPresent()) {
+            VectorDefinition vector = index.vector().get();
+            return "vector %s[%d] %s"
+                            .formatted(
+                                    vector.attribute(),
+                                    vector.dimensions(),
+                                    vector.distance().name().toLowerCase(Locale.ROOT))
+                    + (index.partitionKey().isEmpty() ? "" : " per " + shown(index.partitionKey()))
+                    + (vector.filters().isEmpty() ? "" : " filters " + shown(vector.filters()));
+        }
         return shown(index.partitionKey())
                 + (index.sortKey().isEmpty() ? "" : "/" + shown(index.sortKey()));
     }

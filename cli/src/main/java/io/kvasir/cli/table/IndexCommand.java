@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /// The `index` command, which creates, checks and deletes secondary indexes.
 @Command(
         name = "index",
-        description = "Manage secondary indexes: create, check, violations, delete.",
+        description = "Manage secondary indexes: create, create-vector, check, violations, delete.",
         subcommands = {CheckCommand.class, ViolationsCommand.class},
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
@@ -61,6 +61,24 @@ public final class IndexCommand {
         }
         try (KvasirClient client = connection.open()) {
             print(client.createIndex(table, wanted), wanted.name());
+        }
+        return 0;
+    }
+
+    @Command(
+            name = "create-vector",
+            description = {
+                "Create a vector index and backfill it.",
+                "`kvasir item search` reads it once it is active."
+            },
+            mixinStandardHelpOptions = true)
+    int createVector(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "TABLE") String table,
+            @Parameters(paramLabel = "NAME") String name,
+            @Mixin VectorIndexOptions options) {
+        try (KvasirClient client = connection.open()) {
+            print(client.createIndex(table, options.index(name)), name);
         }
         return 0;
     }

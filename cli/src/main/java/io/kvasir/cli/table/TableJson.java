@@ -13,6 +13,7 @@ import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.ThroughputSettings;
 import io.kvasir.model.table.WarmThroughput;
+import io.kvasir.model.vector.VectorDefinition;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RejectedSetting;
 import io.kvasir.proto.v1.ReplicasResponse;
@@ -73,10 +74,19 @@ final class TableJson {
                         .put("keys", IndexArgument.shown(index))
                         .put("state", index.state())
                         .put("projection", SettingsOutput.projection(index))
-                        .putUnlessEmpty("nonKeyAttributes", index.shows());
+                        .putUnlessEmpty("nonKeyAttributes", index.shows())
+                        .putIfPresent("vector", index.vector().map(TableJson::of));
         return settings == null
                 ? json
                 : json.putAll(of(settings.capacity(), settings.throughput()));
+    }
+
+    private static Json of(VectorDefinition vector) {
+        return Json.object()
+                .put("attribute", vector.attribute())
+                .put("dimensions", vector.dimensions())
+                .put("distance", vector.distance())
+                .putUnlessEmpty("filters", vector.filters().stream().map(TableJson::of).toList());
     }
 
     private static Json of(ChangeStream stream) {
