@@ -122,7 +122,7 @@ public final class VerifyRun {
             if (options.upgradeFrom().isPresent()) {
                 initialLevel = watch.level();
             }
-            workload.prepare(initialLevel.has(Level.INDEXES));
+            workload.prepare(cluster.isPresent() ? initialLevel : watch.level());
             features.ifPresent(all -> workload.prepareAllFeatures(all.tenant(), all::scrapeNext));
             return new Running(watch, snapshots, workload, cluster).judged();
         }

@@ -23,6 +23,7 @@ import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.index.VectorEntry;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.testkit.Seed;
@@ -39,15 +40,27 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/// A simulation of a table with two global secondary indexes, the second of which is added when the
-/// table already has items. Items are written, moved within the indexes and deleted, while table
-/// and index partitions split and merge, nodes crash and the network is partitioned.
+/// A simulation of a table with two global secondary indexes and a vector index, all but the first
+/// added when the table already has items. Items are written, moved within the indexes and deleted,
+/// while table and index partitions split and merge, nodes crash and the network is partitioned.
 final class GlobalIndexRun extends ClusterScenario {
     static final KeyspaceId TABLE = KeyspaceId.ofCounter(1);
     private static final Index SMALL =
             index(1, List.of(new KeyAttribute("n", KeyType.N)), IndexProjection.KEYS_ONLY);
     private static final Index LARGE = index(2, List.of(), IndexProjection.ALL);
 
+    private static final Index VECTORS =
+            new Index(
+                            "index3",
+                            Index.Scope.GLOBAL,
+                            3,
+                            KeyspaceId.ofCounter(4),
+                            List.of(),
+                            List.of(),
+                            IndexProjection.ALL,
+                            Capacity.OnDemand.UNLIMITED,
+                            Index.State.CREATING)
+                    .with(VectorProbe.DEFINITION);
     private static final int PROBERS = 6;
 
     /// Padding that keeps the changes from fitting into one turn of a feed.
@@ -71,6 +84,7 @@ final class GlobalIndexRun extends ClusterScenario {
     private final Map<String, Feeding> feeding = new TreeMap<>();
     private final List<IndexProber> probers = new ArrayList<>();
     private final List<String> missed = new ArrayList<>();
+    private final List<String> misranked = new ArrayList<>();
     private List<Index> indexes = List.of(SMALL);
     private List<Index> readable = List.of();
     private boolean stopped;
@@ -89,7 +103,7 @@ final class GlobalIndexRun extends ClusterScenario {
         super(new SimulatedNodes(new Simulation(seed)), "indexes", SPLITS_MAX);
 
         for (int i = 0; i < PROBERS; i++) {
-            probers.add(new IndexProber(this, nodes, i, strong, missed::addAll));
+            probers.add(new IndexProber(this, nodes, i, strong, missed::addAll, misranked::addAll));
         }
     }
 
@@ -129,7 +143,7 @@ final class GlobalIndexRun extends ClusterScenario {
     protected void afterFault(int step) {
         pause(STEP_MS_MAX);
         if (step + 1 == SECOND_INDEX_AT) {
-            indexes = List.of(SMALL, LARGE);
+            indexes = List.of(SMALL, LARGE, VECTORS);
         }
     }
 
@@ -148,6 +162,11 @@ final class GlobalIndexRun extends ClusterScenario {
                 missed.isEmpty()
                         ? new Verdict.Holds(probers.stream().mapToInt(IndexProber::readings).sum())
                         : new Verdict.Violated("a strong read of an index missed a write", missed));
+        verdicts.put(
+                "vector-search",
+                misranked.isEmpty()
+                        ? new Verdict.Holds(probers.stream().mapToInt(IndexProber::searches).sum())
+                        : new Verdict.Violated("a search differs from the reference", misranked));
         checkReplicas(verdicts);
     }
 
@@ -313,7 +332,7 @@ final class GlobalIndexRun extends ClusterScenario {
 
     private void splitAtRandomKey() {
         Bytes item = key(random.nextInt(KEYS));
-        Index index = random.nextBoolean() ? SMALL : LARGE;
+        Index index = List.of(SMALL, LARGE, VECTORS).get(random.nextInt(3));
         Bytes at =
                 random.nextBoolean()
                         ? item
@@ -366,6 +385,7 @@ final class GlobalIndexRun extends ClusterScenario {
                 Item.of("k", AttributeValue.of(name))
                         .with("x", AttributeValue.of(random.nextInt(2)));
         item = ballast.isEmpty() ? item : item.with("y", AttributeValue.of(ballast));
+        item = VectorProbe.withVector(item, random);
         int group = random.nextInt(GROUPS + 1);
         item = group == GROUPS ? item : item.with("g", AttributeValue.of("group" + group));
         return random.nextInt(10) == 0
@@ -424,13 +444,20 @@ final class GlobalIndexRun extends ClusterScenario {
     }
 
     private static Item projected(Index index, Item item) {
-        return index.equals(LARGE) ? item : item.without("x");
+        return index.equals(SMALL)
+                ? item.without("x").without(VectorProbe.DEFINITION.attribute())
+                : item;
     }
 
     private Map<Bytes, Item> stored(KeyspaceId keyspace) {
         TreeMap<Bytes, Item> items = new TreeMap<>();
         storedItems(GlobalKey.keyspaceRange(keyspace))
-                .forEach((key, item) -> items.put(key, attributes(item)));
+                .forEach((key, item) ->
+                        items.put(
+                                key,
+                                VectorEntry.is(item.attributes())
+                                        ? VectorProbe.item(new VectorEntry(item.attributes()))
+                                        : attributes(item)));
         return items;
     }
 }

@@ -35,6 +35,7 @@ final class IndexProber {
     private final String name;
     private final boolean strong;
     private final Consumer<List<String>> wrong;
+    private final Consumer<List<String>> misranked;
     private final RandomGenerator random;
     private final LaggingRouter router;
 
@@ -43,26 +44,34 @@ final class IndexProber {
 
     private int made;
     private int readings;
+    private int searches;
 
     /// @param strong if false, reads do not wait for the index, which must be detected
     /// @param wrong receives a description of what an index failed to show
+    /// @param misranked receives the differences between a search and the reference
     IndexProber(
             GlobalIndexRun run,
             SimulatedNodes nodes,
             int id,
             boolean strong,
-            Consumer<List<String>> wrong) {
+            Consumer<List<String>> wrong,
+            Consumer<List<String>> misranked) {
         this.run = run;
         this.nodes = nodes;
         this.name = "probe" + id + "-";
         this.strong = strong;
         this.wrong = wrong;
+        this.misranked = misranked;
         this.random = nodes.simulation.random("index prober " + id);
         this.router = new LaggingRouter(nodes, random);
     }
 
     int readings() {
         return readings;
+    }
+
+    int searches() {
+        return searches;
     }
 
     void start() {
@@ -113,19 +122,30 @@ final class IndexProber {
             return;
         }
         Index index = readable.get(random.nextInt(readable.size()));
-        Reading reading = new Reading(index);
+        Runnable reading =
+                index.isVector()
+                        ? new VectorProbe(
+                                        index, written, router, random, this::searched, this::start)
+                                ::step
+                        : new Reading(index)::step;
         if (strong) {
             new LaggingReadIndex(
                             nodes,
                             router,
                             GlobalKey.keyspaceRange(GlobalIndexRun.TABLE),
                             index.keyspace(),
-                            reading::step,
+                            reading,
                             this::start)
                     .next();
         } else {
-            reading.step();
+            reading.run();
         }
+    }
+
+    private void searched(List<String> differences) {
+        searches++;
+        misranked.accept(differences);
+        start();
     }
 
     /// One read of a whole index.

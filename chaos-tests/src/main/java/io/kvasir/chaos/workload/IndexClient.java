@@ -11,6 +11,7 @@ import io.kvasir.client.Session;
 import io.kvasir.client.TableIndex;
 import io.kvasir.client.TransactWrite;
 import io.kvasir.client.UpdateItem;
+import io.kvasir.engines.index.IndexView;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
@@ -22,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
-/// A client that writes, moves and deletes items in a table with two GSIs and one LSI, and queries
-/// the indexes in between. One GSI is added after the table has items, and is occasionally dropped
-/// and recreated.
+/// A client that writes, moves and deletes items in a table with two GSIs, an LSI and a vector
+/// index, and reads the indexes in between. One GSI is added after the table has items, and is
+/// occasionally dropped and recreated.
 final class IndexClient implements Step {
     static final KeySchema SCHEMA = KeySchema.of("k", KeyType.S, "s", KeyType.N);
 
@@ -55,7 +56,9 @@ final class IndexClient implements Step {
     private final KnownItems known = new KnownItems();
     private final Session session = Session.start();
     private final IndexReads reads;
+    private final VectorSearches searches;
     private int steps;
+    private boolean hasVectorIndex;
 
     /// @param client closed with this object
     IndexClient(
@@ -68,11 +71,18 @@ final class IndexClient implements Step {
         this.random = random;
         this.recorder = recorder;
         reads = new IndexReads(table, client, known, session, recorder);
+        searches = new VectorSearches(table, random, recorder);
     }
 
     /// Creates the table and its items. Called before the first fault.
-    void open() {
-        client.get().createTable(table, SCHEMA, List.of(SPARSE, LOCAL));
+    void open(boolean withVectorIndex) {
+        hasVectorIndex = withVectorIndex;
+        List<TableIndex> indexes = new ArrayList<>(List.of(SPARSE, LOCAL));
+        if (hasVectorIndex) {
+            indexes.add(VectorSearches.INDEX);
+            recorder.compared(VectorSearches.CHECKER, 0, List.of());
+        }
+        client.get().createTable(table, SCHEMA, indexes);
         List<CompletableFuture<BatchWriteResult>> loads = new ArrayList<>();
         for (int from = 0; from < ITEMS; from += ITEMS_PER_LOAD) {
             List<BatchWrite.Write> items = new ArrayList<>();
@@ -113,20 +123,32 @@ final class IndexClient implements Step {
 
     private void read() {
         AttributeValue collection = collection(random.nextInt(COLLECTIONS));
-        switch (random.nextInt(5)) {
+        switch (random.nextInt(hasVectorIndex ? 7 : 5)) {
             case 0, 1 -> attempt("strong index read", () -> reads.strong(SPARSE, group()));
             case 2 -> attempt("index read", () -> reads.inSession(SPARSE, group()));
             case 3 -> attempt("strong index read", () -> reads.strong(LOCAL, collection));
+            case 5, 6 -> attempt("vector search", this::search);
             // Rejected while the index is absent or not yet active.
             default -> attempt("strong index read", () -> reads.strong(LATE, count()));
         }
+    }
+
+    private void search() {
+        AttributeValue group = group();
+        IndexView view = new IndexView(SCHEMA, LATE);
+        searches.compare(
+                client.get(),
+                group,
+                count(),
+                known.with("g", group),
+                item -> known.isSure(view.key(item)));
     }
 
     private void write() {
         int number = random.nextInt(ITEMS);
         Item key = key(number);
         UpdateItem update = UpdateItem.in(table, key).in(session);
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(11)) {
             case 0, 1 -> put(key, item(number));
             case 2 ->
                     write(
@@ -152,6 +174,16 @@ final class IndexClient implements Step {
                         List.of(key),
                         () -> client.get().update(update.set("v", value)),
                         _ -> known.updated(key, item -> item.with("v", value)));
+            }
+            case 8 -> {
+                AttributeValue vector = AttributeValue.ofVector(searches.vector());
+                write(
+                        "update",
+                        List.of(key),
+                        () -> client.get().update(update.set(VectorSearches.ATTRIBUTE, vector)),
+                        _ ->
+                                known.updated(
+                                        key, item -> item.with(VectorSearches.ATTRIBUTE, vector)));
             }
             default -> transact(number);
         }
@@ -217,7 +249,10 @@ final class IndexClient implements Step {
     }
 
     private Item item(int number) {
-        Item item = key(number).with("v", count());
+        Item item =
+                key(number)
+                        .with("v", count())
+                        .with(VectorSearches.ATTRIBUTE, AttributeValue.ofVector(searches.vector()));
         item = random.nextInt(4) == 0 ? item : item.with("g", group());
         return random.nextInt(8) == 0 ? item : item.with("n", count());
     }

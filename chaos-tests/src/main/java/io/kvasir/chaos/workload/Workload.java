@@ -6,6 +6,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableAlreadyExistsException;
 import io.kvasir.client.transport.Credentials;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
@@ -158,9 +159,9 @@ public final class Workload implements AutoCloseable {
 
     /// Creates the tables, the accounts and the data set. Called before the first fault.
     ///
-    /// @param latest whether the initial cluster feature version supports TTL, indexes and streams
-    public void prepare(boolean latest) throws InterruptedException {
-        isLatest = latest;
+    /// @param level the initial cluster feature version, which limits the features that are used
+    public void prepare(Level level) throws InterruptedException {
+        isLatest = level.has(Level.INDEXES);
         int streamed = isLatest ? Math.min(TABLES_WITH_STREAM, tables.size()) : 0;
         StreamSettings stream = new StreamSettings(StreamView.NEW_AND_OLD_IMAGES);
         for (String table : tables.subList(0, streamed)) {
@@ -180,7 +181,7 @@ public final class Workload implements AutoCloseable {
         if (isLatest) {
             create(expiringTable(), ItemPlace.SCHEMA);
             expiring.open();
-            indexed.open();
+            indexed.open(level.has(Level.VECTOR_INDEXES));
         }
         bank.open();
         throttled.tables().forEach(table -> create(table, ItemPlace.SCHEMA));

@@ -30,6 +30,19 @@ class GlobalIndexSimulationTest {
     }
 
     @Test
+    void detectsSearchThatDoesNotWaitForIndex() {
+        assertThat(
+                        LongStream.range(0, 20)
+                                .anyMatch(seed ->
+                                        new GlobalIndexRun(new Seed(seed), false)
+                                                        .run()
+                                                        .verdicts()
+                                                        .get("vector-search")
+                                                instanceof Verdict.Violated))
+                .isTrue();
+    }
+
+    @Test
     void unresponsiveIndexPartitionDoesNotBlockOthers() {
         GlobalIndexRun.OutageVerdicts silence = new GlobalIndexRun(new Seed(1)).runSilence();
         assertThat(silence.others()).isInstanceOf(Verdict.Holds.class);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,12 +24,15 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
+import software.amazon.awssdk.services.dynamodb.model.CreateVectorIndexAction;
 import software.amazon.awssdk.services.dynamodb.model.ReplicaStatus;
 import software.amazon.awssdk.services.dynamodb.model.ReplicationGroupUpdate;
 import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.Tag;
+import software.amazon.awssdk.services.dynamodb.model.VectorIndexUpdate;
 
 /// Tests of multi-active global tables, with the calls that Terraform's provider makes.
 @Timeout(300)
@@ -121,6 +125,60 @@ class MultiActiveApiIT {
 
         home.deleteTable(delete -> delete.tableName(table));
         await().atMost(TIMEOUT).until(() -> describe(direct).replicas().isEmpty());
+    }
+
+    @Test
+    void replicasBuildAndSearchVectorIndexes() {
+        home.putItem(put ->
+                put.tableName(table)
+                        .item(
+                                Map.of(
+                                        "id",
+                                        AttributeValue.fromS("a"),
+                                        "at",
+                                        AttributeValue.fromN("1"),
+                                        "e",
+                                        VectorSearchIT.vector("3", "4"))));
+        createVectorIndex(home, "before");
+        awaitScore(home, "before");
+        replicate();
+        awaitScore(direct, "before");
+
+        createVectorIndex(direct, "after");
+
+        awaitScore(home, "after");
+    }
+
+    private void createVectorIndex(DynamoDbClient client, String name) {
+        var index =
+                CreateVectorIndexAction.builder()
+                        .indexName(name)
+                        .vectorAttribute(vector -> vector.attributeName("e"))
+                        .dimensions(2L)
+                        .distanceFunction("EUCLIDEAN")
+                        .projection(all -> all.projectionType("ALL"));
+        client.updateTable(update ->
+                update.tableName(table)
+                        .vectorIndexUpdates(
+                                VectorIndexUpdate.builder().create(index.build()).build()));
+    }
+
+    private void awaitScore(DynamoDbClient client, String index) {
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() ->
+                        assertThat(
+                                        client.searchVectors(search ->
+                                                        search.tableName(table)
+                                                                .indexName(index)
+                                                                .searchVector(
+                                                                        VectorSearchIT.vector(
+                                                                                        "0", "0")
+                                                                                .l())
+                                                                .topK(1))
+                                                .searchResults())
+                                .map(result -> result.score())
+                                .containsExactly(5.0));
     }
 
     @Test

@@ -28,7 +28,10 @@ record Repartitioner(KvasirClient client, String table) implements AutoCloseable
     ///
     /// @return the ID of the partition that was split
     long splitAt(Item key) {
-        Bytes at = ItemKeys.ofKey(described(), key);
+        return splitAt(ItemKeys.ofKey(described(), key));
+    }
+
+    long splitAt(Bytes at) {
         Partition whole = holding(at);
         var _ = client.admin().split(whole.getId(), Optional.of(at));
         await().atMost(TIMEOUT).until(() -> holding(at).getId() != whole.getId());
