@@ -5,6 +5,7 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.JobReport;
 import io.kvasir.proto.internal.v1.RouterReport;
 import io.kvasir.proto.internal.v1.Traffic;
+import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.router.metrics.RouterMetrics;
 import io.micrometer.core.instrument.Counter;
@@ -33,6 +34,7 @@ public final class RouterReports implements Supplier<RouterReport> {
     private final MeterRegistry registry;
     private final RouterReport identity;
     private final Supplier<List<Job>> jobs;
+    private final Supplier<List<HealthProblem>> problems;
     private IdentityHashMap<Meter, Reading> previous = new IdentityHashMap<>();
     private long previousNanos = System.nanoTime();
 
@@ -41,7 +43,12 @@ public final class RouterReports implements Supplier<RouterReport> {
         static final Reading NONE = new Reading(0, Map.of());
     }
 
-    public RouterReports(MeterRegistry registry, ServerInfo server, Supplier<List<Job>> jobs) {
+    public RouterReports(
+            MeterRegistry registry,
+            ServerInfo server,
+            Supplier<List<Job>> jobs,
+            Supplier<List<HealthProblem>> problems) {
+        this.problems = problems;
         this.registry = registry;
         this.identity =
                 RouterReport.newBuilder()
@@ -74,6 +81,7 @@ public final class RouterReports implements Supplier<RouterReport> {
         long nowNanos = System.nanoTime();
         RouterReport.Builder report =
                 identity.toBuilder()
+                        .addAllProblems(problems.get())
                         .setPeriodMs(TimeUnit.NANOSECONDS.toMillis(nowNanos - previousNanos));
         previous = current;
         previousNanos = nowNanos;
