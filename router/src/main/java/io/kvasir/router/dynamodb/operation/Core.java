@@ -36,13 +36,20 @@ public final class Core {
     private final TableAdmin tables;
     private final ChangeStreams streams;
     private final Duration timeout;
+    private final Emulation emulation;
     private final ExpressionCheck expressions = new ExpressionCheck(new ExpressionCache());
 
-    public Core(DataPlane items, TableAdmin tables, ChangeStreams streams, Duration timeout) {
+    public Core(
+            DataPlane items,
+            TableAdmin tables,
+            ChangeStreams streams,
+            Duration timeout,
+            Emulation emulation) {
         this.items = items;
         this.tables = tables;
         this.streams = streams;
         this.timeout = timeout;
+        this.emulation = emulation;
     }
 
     public DataPlane items() {
@@ -55,6 +62,22 @@ public final class Core {
 
     public ChangeStreams streams() {
         return streams;
+    }
+
+    public Emulation emulation() {
+        return emulation;
+    }
+
+    public Namespace namespace(Call call) {
+        return emulation.isolates()
+                ? Namespace.of(call.principal(), call.region().get())
+                : Namespace.SHARED;
+    }
+
+    /// Returns a page of the tables in the caller's namespace.
+    public TableAdmin.TablePage list(Call call, Optional<TableName> after, int limit) {
+        Namespace namespace = namespace(call);
+        return namespace.own(await(call, by -> tables.list(after.or(namespace::start), limit, by)));
     }
 
     public ExpressionCheck expressions() {
@@ -122,6 +145,18 @@ public final class Core {
         }
     }
 
+    /// Like [#described], but empty if there is no such table.
+    public Optional<Table> find(Call call, TableName name) {
+        try {
+            return Optional.of(described(call, name));
+        } catch (DynamoDbException e) {
+            if (e.error().type() == DynamoDbErrorType.RESOURCE_NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     /// @throws DynamoDbException if the request fails; the error for a missing table names it
     public <T> T awaitTable(
             Call call, TableName name, Function<Caller, CompletableFuture<T>> request) {
@@ -168,8 +203,8 @@ public final class Core {
 
     /// Parses a table name or ARN that has passed the shape's constraints.
     ///
-    /// @throws DynamoDbException ValidationException if the name is too short,
-    ///   ResourceNotFoundException if the ARN is not a table's
+    /// @throws DynamoDbException ValidationException if the name is too short, or the ARN is not a
+    ///   table's
     public static TableName name(String nameOrArn) {
         String name = nameOrArn;
         if (nameOrArn.startsWith("arn:")) {
@@ -183,9 +218,13 @@ public final class Core {
                             + " length greater than or equal to "
                             + Limits.TABLE_NAME_CHARS_MIN);
         }
-        if (name.length() < Limits.TABLE_NAME_CHARS_MIN || name.indexOf('/') >= 0) {
-            throw DynamoDbException.of(DynamoDbErrorType.RESOURCE_NOT_FOUND, NOT_FOUND);
+        try {
+            return new TableName(name);
+        } catch (InvalidArgumentException e) {
+            throw DynamoDbException.validation(
+                    "Invalid TableArn: "
+                            + ErrorText.value(nameOrArn)
+                            + " is not the ARN of a table");
         }
-        return new TableName(name);
     }
 }

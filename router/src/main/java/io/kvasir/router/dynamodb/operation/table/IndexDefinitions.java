@@ -179,7 +179,8 @@ final class IndexDefinitions {
             wanted.add(index);
             used.addAll(KeySchemaCheck.names(index.structures("SearchSchema")));
         }
-        if (!wanted.isEmpty() && !used.containsAll(defined)) {
+        // A misspelt key also leaves a definition unused; the index's own check names that key.
+        if (!wanted.isEmpty() && defined.containsAll(used) && !used.containsAll(defined)) {
             throw invalid(
                     "Some AttributeDefinitions are not used. AttributeDefinitions: "
                             + defined

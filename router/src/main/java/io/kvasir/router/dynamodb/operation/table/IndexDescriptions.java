@@ -78,7 +78,10 @@ record IndexDescriptions(Table table, TableArn arn, Instant now) {
             reply.flag("Backfilling", true);
         }
         if (!index.isVector()) {
-            WarmThroughputs.write(reply, index.throughput(), index.capacity(), state.name());
+            WarmThroughputs.write(
+                    reply,
+                    index.history().warm(index.throughput(), index.capacity()),
+                    state.name());
             TableDescription.throughput(reply, index.capacity(), index.history(), now);
         }
     }

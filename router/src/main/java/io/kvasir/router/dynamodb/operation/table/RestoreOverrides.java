@@ -10,6 +10,7 @@ import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.v1.RestoreTableRequest;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.Emulation;
 import io.kvasir.router.dynamodb.operation.Unsupported;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -36,8 +37,7 @@ public final class RestoreOverrides {
     /// @param source the table's definition at the restored time
     public static RestoreTableRequest.Builder of(Structure request, Table source) {
         Structure overrides = request.withoutSuffix("Override");
-
-        Unsupported.checkEncryption(overrides);
+        Unsupported.checkEncryption(overrides, Emulation.NONE);
         RestoreTableRequest.Builder restore = RestoreTableRequest.newBuilder();
         Optional.ofNullable(overrides.structure("SSESpecification"))
                 .ifPresent(sse -> restore.setServerSideEncryption(sse.flag("Enabled")));
