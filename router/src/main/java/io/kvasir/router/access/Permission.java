@@ -32,6 +32,7 @@ public record Permission(
                     "Get",
                     "Query",
                     "Scan",
+                    "Search",
                     "BatchGet",
                     "PartiQLSelect",
                     "ConditionCheck",

@@ -255,7 +255,7 @@ class AuthorizationTest {
     }
 
     @Test
-    void leadingKeysConfineSearchesToTheHashValue() {
+    void leadingKeysConfineSearchesToTheHashValue() throws IOException {
         String index =
                 "VectorAttribute:{AttributeName:'e'},Dimensions:1,DistanceFunction:'COSINE',Projection:{ProjectionType:'ALL'}";
         assertThat(
@@ -277,6 +277,11 @@ class AuthorizationTest {
         assertThat(table.asAnn("SearchVectors", own)).contains("SearchResults");
         assertThat(table.asAnn("SearchVectors", own.replace("ann", "bob"))).contains(DENIED);
         assertThat(table.asAnn("SearchVectors", search + "'whole'")).contains(DENIED);
+        assertThat(table.auditLines())
+                .as("this log omits reads, so a permitted search is not in it")
+                .filteredOn(line -> line.get("action").asText().endsWith("SearchVectors"))
+                .map(line -> line.get("audit").asText())
+                .containsExactly("denial", "denial");
     }
 
     @Test
