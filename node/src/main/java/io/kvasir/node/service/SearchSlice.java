@@ -17,6 +17,7 @@ import io.kvasir.model.vector.Scorer;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.index.IndexEntry;
 import io.kvasir.node.partition.index.VectorEntry;
+import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.proto.ItemCodec;
@@ -40,7 +41,6 @@ final class SearchSlice {
     private final ReadResponse.Builder response = ReadResponse.newBuilder();
     private final VectorSearch search;
     private final DistanceFunction distance;
-    private final int dimensions;
     private final Scorer scorer;
     private final Nearest<VectorEntry> nearest;
     private final @Nullable BoundCondition filter;
@@ -60,7 +60,6 @@ final class SearchSlice {
             throw new InvalidArgumentException("the search has no vector");
         }
         this.distance = VectorCodec.fromWire(search.getDistance());
-        this.dimensions = vector.dimensions();
         this.scorer = new Scorer(distance, vector);
         this.nearest =
                 new Nearest<>(distance, Math.clamp(search.getTopK(), 1, Limits.SEARCH_RESULTS_MAX));
@@ -94,22 +93,17 @@ final class SearchSlice {
     }
 
     private boolean take(Bytes key, Bytes value) {
-        StoredItem stored = StoredItem.decode(key, value);
-        VectorEntry entry = new VectorEntry(stored.attributes());
-        if (!VectorEntry.is(entry.stored()) || entry.dimensions() != dimensions) {
-            throw new InvalidArgumentException(
-                    "the searched keys are not those of a vector index of "
-                            + dimensions
-                            + " dimensions");
-        }
+        double score = VectorEntry.score(Checksum.verified(key, value), scorer);
         scanned++;
-        scannedBytes += stored.sizeBytes();
-        double score = entry.score(scorer);
-        if ((threshold.isEmpty() || distance.compare(score, threshold.getAsDouble()) <= 0)
-                && passes(
-                        key,
-                        new StoredItem(stored.version(), stored.sizeBytes(), entry.attributes()))) {
-            keep(new Nearest.Match<>(Space.inner(key), score, entry));
+        scannedBytes += StoredItem.sizeBytes(value);
+        if (threshold.isEmpty() || distance.compare(score, threshold.getAsDouble()) <= 0) {
+            StoredItem stored = StoredItem.decode(key, value);
+            VectorEntry entry = new VectorEntry(stored.attributes());
+            if (passes(
+                    key,
+                    new StoredItem(stored.version(), stored.sizeBytes(), entry.attributes()))) {
+                keep(new Nearest.Match<>(Space.inner(key), score, entry));
+            }
         }
         if (scanned < limit && scannedBytes < BYTES_MAX && matchBytes < Limits.PAGE_BYTES_MAX) {
             return true;

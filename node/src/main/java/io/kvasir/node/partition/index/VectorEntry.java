@@ -1,8 +1,10 @@
 package io.kvasir.node.partition.index;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.vector.PackedVector;
 import io.kvasir.model.vector.Scorer;
+import io.kvasir.node.partition.format.StoredItem;
 import java.nio.ByteBuffer;
 
 /// The stored attributes of a vector index entry: a marker (1 B), the dimensions (2 B), a
@@ -31,12 +33,20 @@ public record VectorEntry(Bytes stored) {
         return !stored.isEmpty() && stored.array()[0] == MARKER;
     }
 
-    public int dimensions() {
-        return ByteBuffer.wrap(stored.array()).getShort(1);
-    }
-
-    public double score(Scorer scorer) {
-        return scorer.score(stored.array(), VECTOR_OFFSET);
+    /// Scores the entry in an encoded `StoredItem` without copying it.
+    ///
+    /// @throws InvalidArgumentException if it is not an entry of the scorer's dimensions
+    public static double score(Bytes value, Scorer scorer) {
+        ByteBuffer entry = ByteBuffer.wrap(value.array()).position(StoredItem.HEADER_BYTES);
+        if (!entry.hasRemaining()
+                || entry.get() != MARKER
+                || entry.getShort() != scorer.dimensions()) {
+            throw new InvalidArgumentException(
+                    "the searched keys are not those of a vector index of "
+                            + scorer.dimensions()
+                            + " dimensions");
+        }
+        return scorer.score(value.array(), entry.position());
     }
 
     public PackedVector vector() {
@@ -49,6 +59,6 @@ public record VectorEntry(Bytes stored) {
     }
 
     private int attributesOffset() {
-        return VECTOR_OFFSET + PackedVector.bytesOf(dimensions());
+        return VECTOR_OFFSET + PackedVector.bytesOf(ByteBuffer.wrap(stored.array()).getShort(1));
     }
 }
