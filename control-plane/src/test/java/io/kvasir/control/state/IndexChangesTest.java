@@ -275,7 +275,8 @@ class IndexChangesTest {
     void vectorIndexesMustAgreeWithOtherIndexes() {
         state = atLevel(Level.VECTOR_INDEXES);
         assertRejected(create(vectors("near", "id", 3)), "also a key or filter attribute");
-        assertRejected(create(vectors("near", "e", 3), vectors("far", "e", 4)), "has 4 dimensions");
+        assertRejected(
+                create(vectors("near", "e", 3), vectors("far", "e", 4)), "the same dimensions");
         create(vectors("near", "e", 3));
         assertThat(only().vector()).isEqualTo(vectors("near", "e", 3).vector());
     }

@@ -52,10 +52,12 @@ public final class SearchCondition {
             case Condition.Not not -> check(not.term(), false);
             case Condition.Comparison(var comparator, Operand left, Operand right) -> {
                 boolean isMirrored = left instanceof Operand.Constant;
-                term(
-                        isMirrored ? right : left,
-                        List.of(isMirrored ? left : right),
-                        isRequired && comparator == Condition.Comparator.EQUAL);
+                Operand subject = isMirrored ? right : left;
+                if (comparator != Condition.Comparator.EQUAL
+                        && index.partitionKey().contains(attribute(subject))) {
+                    throw KIND.error("Invalid comparator used in SearchConditionExpression");
+                }
+                term(subject, List.of(isMirrored ? left : right), isRequired);
             }
             case Condition.Between(Operand value, Operand low, Operand high) ->
                     term(value, List.of(low, high), false);

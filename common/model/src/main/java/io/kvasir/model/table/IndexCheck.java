@@ -2,6 +2,7 @@ package io.kvasir.model.table;
 
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.vector.VectorDefinition;
@@ -150,10 +151,11 @@ public final class IndexCheck {
             }
             int other = dimensions.computeIfAbsent(vector.attribute(), name -> vector.dimensions());
             if (other != vector.dimensions()) {
-                throw invalid(
-                        index,
-                        "has %d dimensions, but another index of attribute '%s' has %d"
-                                .formatted(vector.dimensions(), vector.attribute(), other));
+                throw new InvalidArgumentException(
+                        AttributeValue.INVALID
+                                + "Conflicting attribute definition for '"
+                                + vector.attribute()
+                                + "'. All VectorIndexes on the same vector attribute must use the same dimensions.");
             }
         }
     }

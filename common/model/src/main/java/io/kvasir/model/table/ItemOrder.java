@@ -57,7 +57,7 @@ public record ItemOrder(Table table, Optional<Index> index) {
         }
         if (found.get().isVector()) {
             throw new InvalidArgumentException(
-                    "Operation not supported on this index type: "
+                    "Query or Scan operation not supported on this index type: "
                             + name
                             + " is a vector index, which only SearchVectors reads");
         }
@@ -73,7 +73,7 @@ public record ItemOrder(Table table, Optional<Index> index) {
         return index.isPresent() && !index.get().isGlobal();
     }
 
-    /// Returns at least one attribute.
+    /// Returns at least one attribute, except for a vector index.
     public List<KeyAttribute> partitionKey() {
         return index.map(Index::partitionKey)
                 .orElseGet(() -> List.of(table.keySchema().partitionKey()));

@@ -26,6 +26,10 @@ public final class Scorer {
         this.queryNorm = PackedVector.unpack(search.bytes().array(), 0, query, dimensions);
     }
 
+    public int dimensions() {
+        return dimensions;
+    }
+
     /// @param source has a [PackedVector] of the search vector's dimensions at `offset`
     public double score(byte[] source, int offset) {
         double norms = queryNorm * PackedVector.unpack(source, offset, stored, dimensions);

@@ -67,7 +67,7 @@ class SearchConditionTest {
             textBlock =
                     """
                     f = :n | requires exactly one equality
-                    h > :s | requires exactly one equality
+                    h > :s | Invalid comparator used
                     h = :s OR f = :n | requires exactly one equality
                     NOT h = :s | requires exactly one equality
                     h = :s AND h = :s | requires exactly one equality
