@@ -20,8 +20,11 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.vector.DistanceFunction;
 import io.kvasir.testkit.reference.ReferenceSearch;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
@@ -281,7 +285,18 @@ class VectorSearchIT {
                 () ->
                         db.executeStatement(select ->
                                 select.statement("SELECT * FROM \"" + table + "\".whole")),
-                "not supported on this index type");
+                "Scan operation not supported on this index type");
+        var longer =
+                VectorIndexUpdate.builder()
+                        .create(create ->
+                                create.indexName("longer")
+                                        .vectorAttribute(WHOLE.vectorAttribute())
+                                        .dimensions(3L)
+                                        .distanceFunction(WHOLE.distanceFunction())
+                                        .projection(WHOLE.projection()));
+        assertRejected(
+                () -> update(table, longer),
+                "were invalid: Conflicting attribute definition for 'e'.");
         assertRejected(
                 () ->
                         db.updateTable(update ->
@@ -509,6 +524,26 @@ class VectorSearchIT {
         assertThat(run("item", "search", table, "angle", "[1,0]")).contains("4 items of 4 read");
         assertThat(run("item", "search", table, "angle", "one")).contains("must be a JSON list");
         assertThat(run("item", "query", table, "a", "--index=angle")).contains("is a vector index");
+    }
+
+    @Test
+    void csvImportGivesFilterColumnsTheirTypes(@TempDir Path directory) throws IOException {
+        String table = "vectors-imported";
+        create(table);
+        Path file = directory.resolve("items.csv");
+        Files.writeString(file, "id,shop,price,e::JSON\nd,north,4,\"[0,0]\"\n");
+
+        String output = run("import", table, file.toString());
+
+        assertThat(
+                        db.getItem(get ->
+                                        get.tableName(table)
+                                                .key(Map.of("id", AttributeValue.fromS("d")))
+                                                .consistentRead(true))
+                                .item())
+                .as(output)
+                .containsEntry("price", AttributeValue.fromN("4"));
+        awaitIds(() -> near(table, _ -> {}), "d", "b", "a");
     }
 
     private String run(String... arguments) {

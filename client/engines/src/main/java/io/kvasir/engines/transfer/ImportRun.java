@@ -7,6 +7,7 @@ import io.kvasir.formats.source.ImportSource;
 import io.kvasir.formats.source.IndexDefinition;
 import io.kvasir.formats.source.OpenedSource;
 import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.vector.VectorDefinition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -71,7 +72,8 @@ public final class ImportRun {
         return new IndexDefinition(
                 index.name(),
                 index.partitionKey(),
-                index.sortKey(),
+                // Filters determine the types of their columns as keys do.
+                index.vector().map(VectorDefinition::filters).orElse(index.sortKey()),
                 index.showsAll(),
                 index.shows());
     }
