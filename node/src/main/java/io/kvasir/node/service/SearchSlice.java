@@ -80,9 +80,8 @@ final class SearchSlice {
 
     /// @param tier one that may use the disk
     ReadResponse.Builder read(StoreReader store, KeyRange range, StoreReader.Tier tier) {
-        var _ =
-                store.scan(
-                        Space.ITEM.range(range), StoreReader.Direction.FORWARD, tier, this::take);
+        StoreReader.BorrowingVisitor take = this::take;
+        var _ = store.scan(Space.ITEM.range(range), StoreReader.Direction.FORWARD, tier, take);
         for (Nearest.Match<VectorEntry> match : nearest.matches()) {
             response.addMatchesBuilder()
                     .setKey(ItemCodec.toWire(match.key()))

@@ -63,4 +63,9 @@ public interface StoreReader {
         /// @return whether to continue
         boolean visit(Bytes key, Bytes value);
     }
+
+    /// A visitor that keeps no value after its call, so that the scan may overwrite the value's
+    /// array instead of allocating another.
+    @FunctionalInterface
+    interface BorrowingVisitor extends Visitor {}
 }

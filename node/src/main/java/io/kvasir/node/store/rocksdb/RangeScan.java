@@ -2,6 +2,7 @@ package io.kvasir.node.store.rocksdb;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.node.store.StoreReader.BorrowingVisitor;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.ScanEnd;
 import io.kvasir.node.store.StoreReader.Tier;
@@ -25,6 +26,8 @@ final class RangeScan {
     static final int GAPS_CROSSED_MAX = 16;
 
     private static final int UNLIMITED = 0;
+    private static final int LENT_ARRAYS_MAX = 16;
+    private static final byte[] NO_BYTES = new byte[0];
 
     private final RocksDB database;
     private final Generation generation;
@@ -32,6 +35,10 @@ final class RangeScan {
     private final boolean backward;
     private final Tier tier;
     private final Visitor visitor;
+
+    /// Reusable arrays by their length; null unless the visitor only borrows values.
+    private final byte @Nullable [] @Nullable [] lent;
+
     private @Nullable Bytes lastKey;
     private boolean stopped;
 
@@ -51,6 +58,7 @@ final class RangeScan {
         this.backward = direction == Direction.BACKWARD;
         this.tier = tier;
         this.visitor = visitor;
+        this.lent = visitor instanceof BorrowingVisitor ? new byte[LENT_ARRAYS_MAX][] : null;
     }
 
     /// @param view null scans the latest state
@@ -181,6 +189,21 @@ final class RangeScan {
         }
     }
 
+    private byte[] value(RocksIterator iterator) {
+        if (lent == null) {
+            return iterator.value();
+        }
+        int length = iterator.value(NO_BYTES);
+        int slot = length % lent.length;
+        byte[] value = lent[slot];
+        if (value == null || value.length != length) {
+            value = new byte[length];
+            lent[slot] = value;
+        }
+        var _ = iterator.value(value);
+        return value;
+    }
+
     private void advance(RocksIterator iterator, Visitor each) {
         if (backward) {
             iterator.seekToLast();
@@ -188,7 +211,7 @@ final class RangeScan {
             iterator.seekToFirst();
         }
         while (iterator.isValid()
-                && each.visit(Bytes.ofOwned(iterator.key()), Bytes.ofOwned(iterator.value()))) {
+                && each.visit(Bytes.ofOwned(iterator.key()), Bytes.ofOwned(value(iterator)))) {
             if (backward) {
                 iterator.prev();
             } else {

@@ -8,6 +8,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
+import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Direction;
@@ -16,6 +17,7 @@ import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,6 +84,27 @@ class RangeScanTest {
             before = tier == Tier.DISK ? skipped() : before;
         }
         assertThat(skipped() - before).isBetween(3L * RUN, 5 * 3L * RUN);
+    }
+
+    @Test
+    void borrowingVisitorSeesValuesOfAnyLength() {
+        List<String> written = new ArrayList<>();
+        for (int length : new int[] {3, 3, 19, 0, 3, 4, 5000, 4}) {
+            String value = String.valueOf(written.size()).repeat(length);
+            store.write(
+                    List.of(
+                            new Mutation.Put(
+                                    Space.ITEM.key(Bytes.utf8("k" + written.size())),
+                                    Bytes.utf8(value))));
+            written.add(value);
+        }
+        List<String> read = new ArrayList<>();
+        StoreReader.BorrowingVisitor visitor =
+                (_, value) -> read.add(new String(value.array(), StandardCharsets.UTF_8));
+
+        store.scan(Space.ITEM.range(KeyRange.ALL), Direction.FORWARD, Tier.DISK, visitor);
+
+        assertThat(read).isEqualTo(written);
     }
 
     @Test
