@@ -12,6 +12,7 @@ import io.kvasir.bench.compare.RecoveryBenchmark;
 import io.kvasir.bench.compare.ReplicationBenchmark;
 import io.kvasir.bench.compare.RunCommand;
 import io.kvasir.bench.compare.TtlCommand;
+import io.kvasir.bench.compare.VectorBenchmark;
 import io.kvasir.bench.cost.CostCommand;
 import picocli.CommandLine.Command;
 
@@ -35,6 +36,7 @@ import picocli.CommandLine.Command;
             BackupBenchmark.class,
             RecoveryBenchmark.class,
             ReplicationBenchmark.class,
+            VectorBenchmark.class,
             EchoServerCommand.class
         })
 public final class BenchCommand {}

@@ -71,6 +71,9 @@ abstract class ClusterBenchmark implements Callable<Integer> {
     /// Rejects invalid options before any server starts.
     abstract void validate();
 
+    /// Changes the settings of a server before it starts.
+    void configure(ServerProcess server) {}
+
     /// @param client of the first region, which has the empty table [#TABLE]
     abstract void measure(LocalRegions regions, KvasirClient client, Map<String, Double> figures)
             throws Exception;
@@ -112,6 +115,7 @@ abstract class ClusterBenchmark implements Callable<Integer> {
         if (server.role() == Role.CONTROL_PLANE) {
             server.change("automatic-split", "false");
         }
+        configure(server);
         server.launchWith(server.launch().withJavaOptions(options));
         server.start();
     }
