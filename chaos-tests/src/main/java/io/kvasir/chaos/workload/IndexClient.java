@@ -127,21 +127,23 @@ final class IndexClient implements Step {
             case 0, 1 -> attempt("strong index read", () -> reads.strong(SPARSE, group()));
             case 2 -> attempt("index read", () -> reads.inSession(SPARSE, group()));
             case 3 -> attempt("strong index read", () -> reads.strong(LOCAL, collection));
-            case 5, 6 -> attempt("vector search", this::search);
+            case 5, 6 -> search(client.get(), group());
             // Rejected while the index is absent or not yet active.
             default -> attempt("strong index read", () -> reads.strong(LATE, count()));
         }
     }
 
-    private void search() {
-        AttributeValue group = group();
+    private void search(KvasirClient reader, AttributeValue group) {
         IndexView view = new IndexView(SCHEMA, LATE);
-        searches.compare(
-                client.get(),
-                group,
-                count(),
-                known.with("g", group),
-                item -> known.isSure(view.key(item)));
+        attempt(
+                "vector search",
+                () ->
+                        searches.compare(
+                                reader,
+                                group,
+                                count(),
+                                known.with("g", group),
+                                item -> known.isSure(view.key(item))));
     }
 
     private void write() {
@@ -258,7 +260,11 @@ final class IndexClient implements Step {
     }
 
     private AttributeValue group() {
-        return AttributeValue.of("group-" + random.nextInt(GROUPS));
+        return group(random.nextInt(GROUPS));
+    }
+
+    private static AttributeValue group(int number) {
+        return AttributeValue.of("group-" + number);
     }
 
     private AttributeValue count() {
@@ -282,6 +288,9 @@ final class IndexClient implements Step {
         boolean all = true;
         for (TableIndex index : List.of(SPARSE, LOCAL, LATE)) {
             all &= equality.read(index);
+        }
+        for (int group = 0; hasVectorIndex && group < GROUPS; group++) {
+            search(reader, group(group));
         }
         return all;
     }
