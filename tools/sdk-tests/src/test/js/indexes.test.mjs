@@ -63,3 +63,27 @@ test('indexes are made, read, added and deleted', async () => {
   await assert.rejects(songs('albums', 'album', 'z'), { name: 'ValidationException' })
   await db.deleteTable({ TableName })
 })
+
+test('a vector index is searched at the same endpoint', async () => {
+  const table = { TableName: 'searched-by-javascript' }
+  const vector = (...numbers) => numbers.map((number) => ({ N: String(number) }))
+  await db.createTable({
+    ...table,
+    BillingMode: 'PAY_PER_REQUEST',
+    AttributeDefinitions: texts('artist', 'song'),
+    KeySchema: keys('artist', 'song'),
+    VectorIndexes: [{
+      IndexName: 'similar',
+      VectorAttribute: { AttributeName: 'sound' },
+      Dimensions: 2,
+      DistanceFunction: 'EUCLIDEAN',
+      Projection: { ProjectionType: 'KEYS_ONLY' },
+    }],
+  })
+  await becomes(async () => (await db.describeTable(table)).Table.TableStatus, 'ACTIVE')
+  const key = { artist: { S: 'Nina' }, song: { S: 'Sinnerman' } }
+  await db.putItem({ ...table, Item: { ...key, sound: { L: vector(3, 4) } } })
+
+  const search = { ...table, IndexName: 'similar', SearchVector: vector(0, 0), TopK: 1 }
+  await becomes(async () => (await db.searchVectors(search)).SearchResults, [{ Item: key, Score: 5 }])
+})

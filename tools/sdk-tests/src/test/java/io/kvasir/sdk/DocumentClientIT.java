@@ -24,7 +24,7 @@ class DocumentClientIT {
 
     @Test
     void javaScriptSdkUsesIndexes(URI endpoint) throws Exception {
-        assertThat(passed(endpoint, "indexes.test.mjs")).contains("pass 1");
+        assertThat(passed(endpoint, "indexes.test.mjs")).contains("pass 2");
     }
 
     private static String passed(URI endpoint, String file) throws Exception {
