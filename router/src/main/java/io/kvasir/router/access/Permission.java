@@ -34,6 +34,7 @@ public record Permission(
                     "Get",
                     "Query",
                     "Scan",
+                    "Search",
                     "BatchGet",
                     "PartiQLSelect",
                     "ConditionCheck",

@@ -88,6 +88,7 @@ final class IndexUpdates {
                                 changes.add(new IndexChange.Update(index.name(), capacity)));
             }
         }
+        changes.addAll(VectorIndexes.changes(request, table));
         changes.addAll(ofBillingMode(changes));
         return changes;
     }
@@ -113,6 +114,7 @@ final class IndexUpdates {
         for (Index index : table.indexes()) {
             boolean fits =
                     !index.isGlobal()
+                            || index.isVector()
                             || index.state() == Index.State.DELETING
                             || index.capacity() instanceof Capacity.OnDemand == onDemand
                             || changes.stream()
@@ -198,7 +200,7 @@ final class IndexUpdates {
                                 DynamoDbException.of(
                                         DynamoDbErrorType.RESOURCE_NOT_FOUND,
                                         "Requested resource not found"));
-        if (!index.isGlobal()) {
+        if (!index.isGlobal() || index.isVector()) {
             throw DynamoDbException.validation(
                     "Cannot " + verb + " an index that is not a GlobalSecondaryIndex: " + name);
         }
