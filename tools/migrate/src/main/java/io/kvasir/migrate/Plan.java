@@ -109,6 +109,9 @@ record Plan(SourceTable source, DynamoDbClient client, MigrateOptions options) {
     }
 
     private static String index(TableIndex index) {
+        if (index.vector().isPresent()) {
+            return "vector " + index.name() + " (" + index.vector().get().attribute() + ")";
+        }
         String scope = index.scope() == TableIndex.Scope.LOCAL ? "local " : "global ";
         return scope + index.name() + " (" + keys(index.partitionKey(), index.sortKey()) + ")";
     }

@@ -6,13 +6,18 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.StreamView;
+import io.kvasir.model.vector.DistanceFunction;
+import io.kvasir.model.vector.VectorDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.Projection;
+import software.amazon.awssdk.services.dynamodb.model.SearchSchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
+import software.amazon.awssdk.services.dynamodb.model.VectorIndexDescription;
 
 /// The definition of a DynamoDB table, in Kvasir's terms.
 record SourceTable(TableDescription description) {
@@ -76,7 +81,25 @@ record SourceTable(TableDescription description) {
         for (var each : description.globalSecondaryIndexes()) {
             indexes.add(index(each.indexName(), Scope.GLOBAL, each.keySchema(), each.projection()));
         }
+        description.vectorIndexes().forEach(each -> indexes.add(vectorIndex(each)));
         return indexes;
+    }
+
+    private TableIndex vectorIndex(VectorIndexDescription index) {
+        return new TableIndex(
+                index.indexName(),
+                Scope.GLOBAL,
+                searchKeys(index, "HASH"),
+                List.of(),
+                index.projection().projectionTypeAsString().equals("ALL"),
+                index.projection().nonKeyAttributes(),
+                TableIndex.State.CREATING,
+                Optional.of(
+                        new VectorDefinition(
+                                index.vectorAttribute().attributeName(),
+                                index.dimensions().intValue(),
+                                DistanceFunction.valueOf(index.distanceFunctionAsString()),
+                                searchKeys(index, "INLINE_FILTER"))));
     }
 
     private TableIndex index(
@@ -92,12 +115,23 @@ record SourceTable(TableDescription description) {
     }
 
     private List<KeyAttribute> keys(List<KeySchemaElement> key, String role) {
-        return key.stream()
-                .filter(element -> element.keyTypeAsString().equals(role))
-                .flatMap(element ->
+        return declared(
+                key.stream()
+                        .filter(element -> element.keyTypeAsString().equals(role))
+                        .map(KeySchemaElement::attributeName));
+    }
+
+    private List<KeyAttribute> searchKeys(VectorIndexDescription index, String role) {
+        return declared(
+                index.searchSchema().stream()
+                        .filter(element -> element.searchSchemaElementTypeAsString().equals(role))
+                        .map(SearchSchemaElement::attributeName));
+    }
+
+    private List<KeyAttribute> declared(Stream<String> names) {
+        return names.flatMap(name ->
                         description.attributeDefinitions().stream()
-                                .filter(each ->
-                                        each.attributeName().equals(element.attributeName())))
+                                .filter(each -> each.attributeName().equals(name)))
                 .map(each ->
                         new KeyAttribute(
                                 each.attributeName(),

@@ -1,6 +1,7 @@
 package io.kvasir.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.TableIndex;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.model.CreateVectorIndexAction;
 
 /// The commands between two clusters: a short move and its way back, and what they reject.
 class MigrateCommandIT {
@@ -46,6 +48,7 @@ class MigrateCommandIT {
     @Test
     void movesATableUnderWritesAndBack() throws IOException {
         try (var fixture = fixture("Orders", 300)) {
+            addVectorIndex(fixture);
             fixture.proxy.rate = 0.03;
             MigrationFixture.Running run;
             try (var writers = new Writers(fixture, fixture.source, 600)) {
@@ -75,6 +78,43 @@ class MigrateCommandIT {
         }
     }
 
+    @SuppressWarnings("unchecked") // The builders take generic varargs.
+    private static void addVectorIndex(MigrationFixture fixture) {
+        var index =
+                CreateVectorIndexAction.builder()
+                        .indexName("near")
+                        .vectorAttribute(vector -> vector.attributeName("embedding"))
+                        .dimensions(2L)
+                        .distanceFunction("EUCLIDEAN")
+                        .searchSchema(
+                                key -> key.attributeName("group").searchSchemaElementType("HASH"),
+                                filter ->
+                                        filter.attributeName("version")
+                                                .searchSchemaElementType("INLINE_FILTER"))
+                        .projection(shown -> shown.projectionType("KEYS_ONLY"))
+                        .build();
+        var attributes =
+                SourceTable.describe(fixture.source, fixture.table)
+                        .description()
+                        .attributeDefinitions();
+        fixture.source.updateTable(update ->
+                update.tableName(fixture.table)
+                        .attributeDefinitions(
+                                attributes.stream()
+                                        .filter(each ->
+                                                each.attributeName().matches("group|version"))
+                                        .toList())
+                        .vectorIndexUpdates(change -> change.create(index)));
+        await().atMost(MigrationFixture.TIMEOUT)
+                .until(() ->
+                        SourceTable.describe(fixture.source, fixture.table)
+                                .description()
+                                .vectorIndexes()
+                                .getFirst()
+                                .indexStatusAsString()
+                                .equals("ACTIVE"));
+    }
+
     private static void assertDefinitionIsCarriedOver(MigrationFixture fixture) {
         var expected = SourceTable.describe(fixture.source, fixture.table).description();
         var actual = SourceTable.describe(fixture.destination, fixture.table).description();
@@ -85,6 +125,11 @@ class MigrateCommandIT {
                 .containsExactly(
                         expected.globalSecondaryIndexes().getFirst().keySchema(),
                         expected.globalSecondaryIndexes().getFirst().projection());
+        assertThat(actual.vectorIndexes())
+                .singleElement()
+                .usingRecursiveComparison()
+                .ignoringFields("indexArn", "indexSizeBytes", "itemCount", "backfilling")
+                .isEqualTo(expected.vectorIndexes().getFirst());
         assertThat(actual.localSecondaryIndexes())
                 .singleElement()
                 .extracting(index -> index.keySchema(), index -> index.projection())
