@@ -28,7 +28,7 @@ class DataMethodsTest {
                                 .filter(method -> !method.isWrite())
                                 .map(DataMethod::name))
                 .containsExactlyInAnyOrder(
-                        "GetItem", "Query", "Scan", "BatchGetItem", "TransactGet");
+                        "GetItem", "Query", "Scan", "SearchVectors", "BatchGetItem", "TransactGet");
     }
 
     @Test
