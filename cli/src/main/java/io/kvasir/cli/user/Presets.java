@@ -21,7 +21,7 @@ final class Presets {
     private static final String TABLES = new Account("*", "*").tableArn("");
     private static final String LIST = "ListTables ListStreams DescribeEndpoints DescribeLimits";
     private static final String READ =
-            "GetItem BatchGetItem Query Scan PartiQLSelect ConditionCheckItem Describe* ListTagsOfResource ListStreams GetShardIterator GetRecords";
+            "GetItem BatchGetItem Query Scan SearchVectors PartiQLSelect ConditionCheckItem Describe* ListTagsOfResource ListStreams GetShardIterator GetRecords";
     private static final String WRITE =
             "PutItem UpdateItem DeleteItem BatchWriteItem PartiQLInsert PartiQLUpdate PartiQLDelete";
     private static final String DEAD_LETTERS = "GetItem Query PutItem DeleteItem";

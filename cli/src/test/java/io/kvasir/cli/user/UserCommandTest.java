@@ -95,6 +95,7 @@ class UserCommandTest {
                 """);
         run(0, "update ann --allow read-only --policy @/no-scans.json");
         run(0, "can ann GetItem Music");
+        run(0, "can ann SearchVectors Music/index/similar");
         run(1, "can ann PutItem Music");
         assertThat(run(1, "can ann Scan Music")).contains("explicit deny", "policy no-scans");
     }
