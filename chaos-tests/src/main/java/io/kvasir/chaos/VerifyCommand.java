@@ -118,8 +118,9 @@ public final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--all-features",
             description =
-                    "Also use TLS, users and policies, the audit log, tracing, encrypted"
-                            + " backups, consumer groups and a queue-like table. Changes the"
+                    "Also use TLS, users, roles and policies, the audit log, tracing, encrypted"
+                            + " backups, consumer groups and a queue-like table. Omits regions,"
+                            + " triggers, S3, exports, imports and disaster recovery. Changes the"
                             + " defaults to --nodes 4 and --faults all,timed.")
     private boolean allFeatures;
 

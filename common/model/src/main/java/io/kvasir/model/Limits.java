@@ -1,6 +1,6 @@
 package io.kvasir.model;
 
-/// The limits of the data model. Source: AWS's published DynamoDB quotas.
+/// The limits of the data model. Most are DynamoDB's; docs/LIMITS.md says which are not.
 public final class Limits {
     public static final int ITEM_BYTES_MAX = 400 * 1024;
     public static final int PARTITION_KEY_BYTES_MAX = 2048;
