@@ -60,6 +60,7 @@ public final class RouterMetrics implements RoutingEvents {
         // Register these up front, so that the first event shows as an increase.
         var _ = redirects(ErrorCode.NOT_LEADER);
         var _ = retries(ErrorCode.UNAVAILABLE);
+        var _ = unknownMembers("GetItem");
     }
 
     /// Records a completed client request.
@@ -79,12 +80,15 @@ public final class RouterMetrics implements RoutingEvents {
     }
 
     public void unknownMember(String operation) {
-        Counter.builder("kvasir.requests.unknown.members")
+        unknownMembers(operation).increment();
+    }
+
+    private Counter unknownMembers(String operation) {
+        return Counter.builder("kvasir.requests.unknown.members")
                 .description(
                         "Members of DynamoDB requests that were ignored because they are unknown")
                 .tag("operation", operation)
-                .register(registry)
-                .increment();
+                .register(registry);
     }
 
     /// Keeps metrics by table for the tables in the map.
