@@ -70,7 +70,7 @@ import java.util.stream.IntStream;
 /// A simulation of the real backup jobs over several days. Transactions span a table with recovery
 /// and one without, while partitions split, merge and change leaders. Workers die, or pause until
 /// others have taken over, and the object store fails. Every restore must equal the history of the
-/// items at its version. Scans, log copies and restores are divided into up to three jobs.
+/// items at its version. Scans, log copies and restores are split into up to three jobs.
 public final class BackupRun extends TransactionScenario {
     private static final Table RECOVERED = table(1);
     private static final List<Table> TABLES = List.of(RECOVERED, table(2));

@@ -117,7 +117,7 @@ public final class Backups implements AutoCloseable {
     }
 
     /// The number of jobs for so many bytes. More than the cluster can run at once would gain
-    /// nothing, and each reads the archived changes that are not divided by range.
+    /// nothing, and each reads the archived changes that are not split by range.
     public int parts(long bytes) {
         long useful = Math.max(PARTS_USEFUL_MIN, 2L * core.map().nodes().size());
         long wanted = Math.min(Math.ceilDiv(bytes, PART_BYTES_MIN), useful);
