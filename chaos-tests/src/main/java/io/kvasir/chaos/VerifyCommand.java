@@ -6,6 +6,7 @@ import io.kvasir.chaos.cluster.Namespaces;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.run.BackendKind;
+import io.kvasir.chaos.run.ExistingCluster;
 import io.kvasir.chaos.run.Mutation;
 import io.kvasir.chaos.run.Mutations;
 import io.kvasir.chaos.run.Topology;
@@ -13,6 +14,8 @@ import io.kvasir.chaos.run.VerifyOptions;
 import io.kvasir.chaos.run.VerifyRun;
 import io.kvasir.chaos.simulation.Simulations;
 import io.kvasir.chaos.simulation.World;
+import io.kvasir.cli.option.ClientSecurity;
+import io.kvasir.cli.option.TlsOptions;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.launcher.RegionLinks;
@@ -31,6 +34,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The `kvasir verify` command.
@@ -74,8 +78,19 @@ public final class VerifyCommand implements Callable<Integer> {
             split = ",",
             description =
                     "Router gRPC addresses of an existing cluster to test. No faults are"
-                            + " injected, and the test tables are deleted at the end.")
+                            + " injected, and the test tables are deleted at the end. With TLS,"
+                            + " --tls-certificate must be a member's.")
     private @Nullable List<String> cluster;
+
+    @Mixin private TlsOptions tls = new TlsOptions();
+
+    @Option(
+            names = "--stop-file",
+            paramLabel = "FILE",
+            description =
+                    "With --cluster, end the workload before --minutes once this file exists,"
+                            + " and run the checkers.")
+    private @Nullable Path stopFile;
 
     @Option(
             names = "--faults",
@@ -327,7 +342,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 seedOrFresh(),
                 report,
                 work.resolve("cluster"),
-                cluster == null ? List.of() : cluster,
+                existingCluster(),
                 FaultKind.parse(kinds),
                 kinds,
                 backend == null ? BackendKind.usual() : backend,
@@ -340,6 +355,20 @@ public final class VerifyCommand implements Callable<Integer> {
                 tlsRollout,
                 allFeatures,
                 new Topology(regions, stretched, RegionLinks.parseDelay(regionDelay)));
+    }
+
+    private Optional<ExistingCluster> existingCluster() {
+        boolean usesTls = tls.given().usesTls();
+        if (cluster == null) {
+            if (usesTls || stopFile != null) {
+                throw new InvalidArgumentException(
+                        "--stop-file, --tls, --tls-authority and --tls-certificate require --cluster");
+            }
+            return Optional.empty();
+        }
+        // The environment alone does not switch TLS on, because it rarely has a member certificate.
+        ClientSecurity security = usesTls ? tls.or(System.getenv()) : ClientSecurity.NONE;
+        return Optional.of(new ExistingCluster(cluster, security, Optional.ofNullable(stopFile)));
     }
 
     private Seed seedOrFresh() {

@@ -158,7 +158,7 @@ public final class Mutations {
                         seed.fork(name),
                         work.resolve(name + "-report"),
                         work.resolve(name),
-                        List.of(),
+                        Optional.empty(),
                         mutation.faults(),
                         mutation.faultsText(),
                         mutation.means() == Mutation.Environment.NAMESPACES

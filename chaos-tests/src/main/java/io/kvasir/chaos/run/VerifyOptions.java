@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /// The options of a run.
 ///
-/// @param given `host:port` of the routers of an existing cluster, which gets no faults
+/// @param existing the cluster to test; empty to start a local one
 /// @param report the report directory
 /// @param items the size of the initial data set
 /// @param unsafe options that disable safeguards of storage nodes; see `Safeguard`
@@ -28,7 +28,7 @@ public record VerifyOptions(
         Seed seed,
         Path report,
         Path work,
-        List<String> given,
+        Optional<ExistingCluster> existing,
         List<FaultKind> faults,
         String faultsText,
         BackendKind backend,
@@ -49,7 +49,6 @@ public record VerifyOptions(
     private static final long NANOS_PER_MINUTE = 60_000_000_000L;
 
     public VerifyOptions {
-        given = List.copyOf(given);
         faults = List.copyOf(faults);
         unsafe = List.copyOf(unsafe);
         if (!(minutes > 0 && minutes <= MINUTES_MAX)) {
@@ -60,16 +59,17 @@ public record VerifyOptions(
             throw new InvalidArgumentException(
                     "nodes is " + nodes + "; it must be " + NODES_MIN + " to " + NODES_MAX);
         }
-        if (upgradeFrom.isPresent() && (!given.isEmpty() || backend == BackendKind.CONTAINERS)) {
+        if (upgradeFrom.isPresent()
+                && (existing.isPresent() || backend == BackendKind.CONTAINERS)) {
             throw new InvalidArgumentException(
                     "upgrade-from cannot be combined with --cluster or --backend containers");
         }
-        if (tlsRollout && (!given.isEmpty() || backend == BackendKind.CONTAINERS)) {
+        if (tlsRollout && (existing.isPresent() || backend == BackendKind.CONTAINERS)) {
             throw new InvalidArgumentException(
                     "tls-rollout cannot be combined with --cluster or --backend containers");
         }
         if (topology.hasRegions()
-                && (!given.isEmpty()
+                && (existing.isPresent()
                         || upgradeFrom.isPresent()
                         || tlsRollout
                         || backend == BackendKind.CONTAINERS)) {
@@ -78,7 +78,7 @@ public record VerifyOptions(
                             + " --tls-rollout or --backend containers");
         }
         if (allFeatures
-                && (!given.isEmpty()
+                && (existing.isPresent()
                         || upgradeFrom.isPresent()
                         || tlsRollout
                         || topology.hasRegions()
@@ -110,16 +110,19 @@ public record VerifyOptions(
         if (initial.has(Level.INDEXES)) {
             used.addAll(List.of("TTL", "secondary indexes", "streams"));
         }
-        if (given.isEmpty()) {
+        if (initial.has(Level.VECTOR_INDEXES)) {
+            used.add("vector indexes");
+        }
+        if (existing.isEmpty()) {
             used.addAll(List.of("DynamoDB endpoint", "PartiQL"));
         }
-        if (given.isEmpty() && unsafe.isEmpty()) {
+        if (existing.isEmpty() && unsafe.isEmpty()) {
             used.addAll(List.of("backups", "point-in-time recovery"));
         }
         if (topology.stretched()) {
             used.add("stretched cluster");
         }
-        if (tlsRollout) {
+        if (tlsRollout || existing.filter(cluster -> cluster.security().usesTls()).isPresent()) {
             used.add("TLS");
         }
         if (allFeatures) {
@@ -148,7 +151,7 @@ public record VerifyOptions(
     public String replay(Optional<String> more) {
         StringBuilder command = new StringBuilder("./kvasir verify --seed ").append(seed);
         command.append(" --minutes ").append(minutes);
-        if (given.isEmpty()) {
+        if (existing.isEmpty()) {
             command.append(" --faults ").append(faultsText);
             command.append(" --backend ").append(backend.word());
             command.append(" --nodes ").append(nodes).append(topology.flags());
@@ -157,7 +160,7 @@ public record VerifyOptions(
             command.append(tlsRollout ? " --tls-rollout" : "");
             command.append(allFeatures ? " --all-features" : "");
         } else {
-            command.append(" --cluster ").append(String.join(",", given));
+            command.append(existing.get().flags());
         }
         command.append(" --clients ").append(clients);
         command.append(" --rate ").append(operationsPerSecond);

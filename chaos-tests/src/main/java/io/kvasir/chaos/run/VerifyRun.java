@@ -69,8 +69,9 @@ public final class VerifyRun {
     ///
     /// @return the judgement; everything that the run started has been stopped
     public Verdicts run() throws Exception {
-        if (!options.given().isEmpty()) {
-            return against(options.given(), options.given(), Optional.empty());
+        if (options.existing().isPresent()) {
+            ExistingCluster existing = options.existing().get();
+            return against(existing.routers(), existing.configure(connections), Optional.empty());
         }
         if (options.topology().clusters() > 1) {
             return new RegionsRun(options, log).run();
@@ -119,10 +120,10 @@ public final class VerifyRun {
                                 core,
                                 recorder)) {
             requireHealthy(watch);
-            if (options.upgradeFrom().isPresent()) {
+            if (options.upgradeFrom().isPresent() || cluster.isEmpty()) {
                 initialLevel = watch.level();
             }
-            workload.prepare(cluster.isPresent() ? initialLevel : watch.level());
+            workload.prepare(initialLevel);
             features.ifPresent(all -> workload.prepareAllFeatures(all.tenant(), all::scrapeNext));
             return new Running(watch, snapshots, workload, cluster).judged();
         }
@@ -213,7 +214,11 @@ public final class VerifyRun {
                     checked = System.nanoTime();
                 }
             }
-            TimeUnit.NANOSECONDS.sleep(until - System.nanoTime());
+            if (options.existing().isPresent()) {
+                options.existing().get().awaitStop(until);
+            } else {
+                TimeUnit.NANOSECONDS.sleep(until - System.nanoTime());
+            }
         }
 
         /// Reports new violations, and saves the history and the cluster's current status for them.

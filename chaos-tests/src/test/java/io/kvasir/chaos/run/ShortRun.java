@@ -28,7 +28,7 @@ record ShortRun(Seed seed, Path report) {
                         SEED,
                         report,
                         directory.resolve("cluster"),
-                        List.of(),
+                        Optional.empty(),
                         FaultKind.parse(faults),
                         faults,
                         backend,
