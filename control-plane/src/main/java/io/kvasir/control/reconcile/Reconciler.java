@@ -118,9 +118,17 @@ public final class Reconciler implements AutoCloseable {
         }
     }
 
-    /// The running operations, and those that have ended under this leader.
+    /// The running operations, and those that have ended under this leader. They reflect every
+    /// committed command, also one that no round has seen yet.
     public History operations() {
-        return operations;
+        return operationsIn(cluster.snapshot());
+    }
+
+    private History operationsIn(ClusterSnapshot snapshot) {
+        return operations.observed(
+                Operations.of(snapshot, clock.instant()),
+                clock.instant(),
+                id -> snapshot.state().partition(id).isPresent());
     }
 
     private void round() throws InterruptedException {
@@ -129,11 +137,7 @@ public final class Reconciler implements AutoCloseable {
             return;
         }
         long begun = cluster.nowNanos();
-        operations =
-                operations.observed(
-                        Operations.of(snapshot, clock.instant()),
-                        clock.instant(),
-                        id -> snapshot.state().partition(id).isPresent());
+        operations = operationsIn(snapshot);
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (Command command : Confirmations.of(snapshot, clock.instant())) {
             LOG.info("Confirmed by heartbeats: {}", command);

@@ -30,6 +30,8 @@ import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.internal.v1.ReplicaReport;
+import io.kvasir.proto.v1.ChangeNodeRequest;
+import io.kvasir.proto.v1.ChangeNodeRequest.Change;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.DeleteTableRequest;
@@ -39,9 +41,11 @@ import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.KeyAttribute;
 import io.kvasir.proto.v1.KeySchema;
 import io.kvasir.proto.v1.KeyType;
+import io.kvasir.proto.v1.ListOperationsRequest;
 import io.kvasir.proto.v1.ListTablesRequest;
 import io.kvasir.proto.v1.ListTablesResponse;
 import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.Operation;
 import io.kvasir.proto.v1.StreamState;
 import io.kvasir.proto.v1.Table;
 import io.kvasir.proto.v1.TableState;
@@ -149,6 +153,40 @@ class ControlPlaneIT {
                 .contains("health=\"ALIVE\"")
                 .contains("kvasir_map_version");
         assertThat(get(control.adminAddress(), "/readyz")).isEqualTo("ok\n");
+    }
+
+    @Test
+    void listsAnOperationAsSoonAsItsCommandHasReturned() throws Exception {
+        ControlPlane control = start(ControlPlaneConfig.single(directory, 3, 3));
+        List<String> address = List.of(control.grpcAddress());
+        Stream.of("n1", "n2", "n3").forEach(id -> node(address, id, "s1"));
+        await().atMost(WAIT).until(() -> describe(address).getPartitionsCount() == 3);
+
+        try (ControlPlaneCalls calls = new ControlPlaneCalls(address)) {
+            // Several times, because a reconciliation round may fall between the two calls.
+            for (int i = 0; i < 3; i++) {
+                assertThat(runningAfter(calls, Change.DRAIN)).contains(Operation.Kind.DRAIN);
+                assertThat(runningAfter(calls, Change.UNDRAIN))
+                        .doesNotContain(Operation.Kind.DRAIN);
+            }
+        }
+    }
+
+    private static List<Operation.Kind> runningAfter(ControlPlaneCalls calls, Change change) {
+        calls.repeat(
+                ClusterGrpc.getChangeNodeMethod(),
+                ChangeNodeRequest.newBuilder().setNode("n1").setChange(change).build(),
+                WAIT);
+        return calls
+                .repeat(
+                        ClusterGrpc.getListOperationsMethod(),
+                        ListOperationsRequest.getDefaultInstance(),
+                        WAIT)
+                .getOperationsList()
+                .stream()
+                .filter(operation -> !operation.getEnded())
+                .map(Operation::getKind)
+                .toList();
     }
 
     @Test
