@@ -145,7 +145,7 @@ class InstallationIT {
                         "kvasir-testkit",
                         "kvasir-certificates",
                         "bcprov",
-                        "sdk-core",
+                        "dynamodb-",
                         "postgresql")) {
             assertThat(files).contains("/tools/" + jar).doesNotContain("/lib/" + jar);
         }
