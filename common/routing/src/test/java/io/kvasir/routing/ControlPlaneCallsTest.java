@@ -12,6 +12,8 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.ThroughputSettings;
 import io.kvasir.model.table.WarmThroughput;
+import io.kvasir.proto.v1.DescribeTableRequest;
+import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.testkit.cluster.FakeCluster;
 import io.kvasir.testkit.cluster.FakeControlPlane;
@@ -51,7 +53,7 @@ class ControlPlaneCallsTest {
     void retriesATemporaryRejection() {
         leader.rejectOnce(ErrorCode.REJECTED);
 
-        assertThat(described().name()).isEqualTo(name());
+        assertThat(described()).isEqualTo(name());
         assertThat(leader.describes()).isEqualTo(2);
         assertThat(other.describes()).isZero();
     }
@@ -102,11 +104,15 @@ class ControlPlaneCallsTest {
         assertThat(create.get().name()).isEqualTo(warm);
     }
 
-    private Table described() {
-        return DataPlane.await(core.tables().describe(name(), within(30_000)));
+    /// Sends the request as a write. A read would move on to `other` after a slow attempt.
+    private String described() {
+        var method = TablesGrpc.getDescribeTableMethod();
+        var request = DescribeTableRequest.newBuilder().setTable(name()).build();
+        var reply = core.controlPlane().call(method, request, true, within(30_000).deadline());
+        return DataPlane.await(reply).getTable().getName();
     }
 
-    private static TableName name() {
-        return FakeCluster.TABLE.name();
+    private static String name() {
+        return FakeCluster.TABLE.name().value();
     }
 }
