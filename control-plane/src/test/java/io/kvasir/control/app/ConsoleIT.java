@@ -40,7 +40,7 @@ class ConsoleIT {
     @Test
     void everyControlPlaneServesTheLeadersDocuments() throws Exception {
         List<ControlPlane> members = new ArrayList<>();
-        for (ControlPlaneConfig config : ControlPlaneIT.threeConfigs(directory)) {
+        for (ControlPlaneConfig config : ControlPlaneConfigs.three(directory)) {
             members.add(opened(ControlPlane.start(config)));
         }
         assertThat(get(members.getFirst(), "/console/api/cluster").statusCode()).isIn(200, 503);

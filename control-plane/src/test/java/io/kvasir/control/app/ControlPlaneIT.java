@@ -5,10 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.kvasir.control.app.ControlPlaneConfig.Peer;
-import io.kvasir.control.capacity.Enforcement;
-import io.kvasir.control.placement.plan.ElasticLimits;
-import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -52,8 +48,6 @@ import io.kvasir.proto.v1.TableState;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.routing.ControlPlaneCalls;
-import io.kvasir.runtime.port.LoopbackPorts;
-import io.kvasir.runtime.tls.TlsConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -67,7 +61,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -321,7 +314,8 @@ class ControlPlaneIT {
     @Test
     void wipedNodeIsRemovedFromGroupsBeforeRejoining() throws Exception {
         ControlPlaneConfig config = ControlPlaneConfig.single(directory, 3, 3);
-        ControlPlane control = start(withDeadAfter(config, Duration.ofMillis(500)));
+        ControlPlane control =
+                start(ControlPlaneConfigs.withDeadAfter(config, Duration.ofMillis(500)));
         List<String> address = List.of(control.grpcAddress());
         List<MapUpdate> updates = watch(address);
         FakeNode first = node(address, "n1", "s1");
@@ -375,7 +369,7 @@ class ControlPlaneIT {
 
     @Test
     void wipedMemberIsReplacedAndReceivesSnapshot() throws Exception {
-        List<ControlPlaneConfig> configs = threeConfigs();
+        List<ControlPlaneConfig> configs = ControlPlaneConfigs.three(directory);
         List<ControlPlane> members = new ArrayList<>();
         for (ControlPlaneConfig config : configs) {
             members.add(start(config));
@@ -430,85 +424,13 @@ class ControlPlaneIT {
 
     private List<ControlPlane> startThree() throws Exception {
         List<ControlPlane> members = new ArrayList<>();
-        for (ControlPlaneConfig config : threeConfigs()) {
+        for (ControlPlaneConfig config : ControlPlaneConfigs.three(directory)) {
             members.add(start(config));
         }
         for (ControlPlane member : members) {
             assertThat(member.awaitLeader(WAIT)).isTrue();
         }
         return members;
-    }
-
-    private List<ControlPlaneConfig> threeConfigs() {
-        return threeConfigs(directory);
-    }
-
-    static List<ControlPlaneConfig> threeConfigs(Path directory) {
-        List<Integer> ports = unusedPorts(6);
-        List<Peer> peers = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            peers.add(
-                    new Peer(
-                            "cp" + (i + 1),
-                            "127.0.0.1:" + ports.get(2 * i),
-                            "127.0.0.1:" + ports.get(2 * i + 1)));
-        }
-        List<ControlPlaneConfig> configs = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            configs.add(
-                    new ControlPlaneConfig(
-                            peers.get(i).id(),
-                            "127.0.0.1",
-                            ports.get(2 * i),
-                            ports.get(2 * i + 1),
-                            0,
-                            directory.resolve(peers.get(i).id()),
-                            peers,
-                            3,
-                            3,
-                            0,
-                            Duration.ofSeconds(5),
-                            Duration.ofSeconds(1),
-                            Duration.ofSeconds(2),
-                            ElasticLimits.DEFAULT,
-                            Enforcement.OFF,
-                            TlsConfig.OFF,
-                            Optional.empty(),
-                            Optional.empty(),
-                            ZonePolicy.NONE,
-                            false));
-        }
-        return configs;
-    }
-
-    private static List<Integer> unusedPorts(int count) {
-        return Stream.generate(new LoopbackPorts(new SplittableRandom())::next)
-                .limit(count)
-                .toList();
-    }
-
-    private static ControlPlaneConfig withDeadAfter(ControlPlaneConfig of, Duration deadAfter) {
-        return new ControlPlaneConfig(
-                of.id(),
-                of.host(),
-                of.grpcPort(),
-                of.raftPort(),
-                of.adminPort(),
-                of.data(),
-                of.peers(),
-                of.replicationFactor(),
-                of.initialNodes(),
-                of.initialPartitions(),
-                deadAfter,
-                of.electionTimeoutMin(),
-                of.electionTimeoutMax(),
-                of.elastic(),
-                Enforcement.OFF,
-                TlsConfig.OFF,
-                Optional.empty(),
-                Optional.empty(),
-                ZonePolicy.NONE,
-                false);
     }
 
     private FakeNode node(List<String> control, String id, String storage) {
