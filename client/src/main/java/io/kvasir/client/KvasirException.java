@@ -11,14 +11,8 @@ public class KvasirException extends RuntimeException {
     private final transient RequestFailure failure;
 
     KvasirException(RequestFailure failure) {
-        super(withCode(failure));
+        super(failure.messageWithCode());
         this.failure = failure;
-    }
-
-    /// Prefixes the code, unless the message already starts with it, as one from gRPC can.
-    private static String withCode(RequestFailure failure) {
-        String code = failure.code() + ": ";
-        return failure.message().startsWith(code) ? failure.message() : code + failure.message();
     }
 
     public final ErrorCode code() {

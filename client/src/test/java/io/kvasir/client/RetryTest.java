@@ -182,6 +182,17 @@ class RetryTest {
     }
 
     @Test
+    void deadlineErrorNamesTheEarlierCodeOnce() {
+        transport.refuseConnection().lose(Status.Code.DEADLINE_EXCEEDED, true);
+        try (KvasirClient client = client(true)) {
+            assertThatThrownBy(() ->
+                            client.get(GetItem.from("t-a-b", ITEM).timeout(Duration.ofSeconds(2))))
+                    .isInstanceOf(DeadlineExceededException.class)
+                    .hasMessageEndingWith("failed with UNAVAILABLE: io exception");
+        }
+    }
+
+    @Test
     void retriesReadsRegardlessOfOutcome() {
         transport
                 .lose(Status.Code.UNAVAILABLE, true)

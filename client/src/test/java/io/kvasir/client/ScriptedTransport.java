@@ -47,6 +47,11 @@ final class ScriptedTransport implements Transport {
                 request -> new CallResult.Failed<>(status.toStatus().asRuntimeException(), sent));
     }
 
+    ScriptedTransport refuseConnection() {
+        Status refused = Status.UNAVAILABLE.withDescription("io exception");
+        return then(request -> new CallResult.Failed<>(refused.asRuntimeException(), false));
+    }
+
     List<Object> requests() {
         synchronized (requests) {
             return List.copyOf(requests);

@@ -199,9 +199,7 @@ public final class Retries {
                             "the deadline passed after "
                                     + failures
                                     + " attempts; an earlier one failed with "
-                                    + known.code()
-                                    + ": "
-                                    + known.message());
+                                    + known.messageWithCode());
         }
     }
 }

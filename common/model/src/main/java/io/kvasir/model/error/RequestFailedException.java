@@ -8,7 +8,7 @@ public final class RequestFailedException extends RuntimeException {
     private final transient RequestFailure failure;
 
     public RequestFailedException(RequestFailure failure) {
-        super(failure.code() + ": " + failure.message(), null, false, false);
+        super(failure.messageWithCode(), null, false, false);
         this.failure = failure;
     }
 

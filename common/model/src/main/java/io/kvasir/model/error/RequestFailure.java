@@ -62,6 +62,12 @@ public record RequestFailure(
                 Optional.empty());
     }
 
+    /// The message after its code, unless it already starts with the code, as one from gRPC can.
+    public String messageWithCode() {
+        String prefix = code + ": ";
+        return message.startsWith(prefix) ? message : prefix + message;
+    }
+
     public RequestFailure withMessage(String other) {
         return new RequestFailure(code, other, item, retryAfter, reasons, throttling);
     }

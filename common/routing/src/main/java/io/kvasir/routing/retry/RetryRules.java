@@ -77,9 +77,7 @@ public final class RetryRules {
         return RequestFailure.of(
                 ErrorCode.OUTCOME_UNKNOWN,
                 "an earlier attempt may have taken effect; the last one ended with "
-                        + failure.code()
-                        + ": "
-                        + failure.message());
+                        + failure.messageWithCode());
     }
 
     /// Whether the partition evaluated the operation and its token. If an earlier attempt had taken

@@ -103,9 +103,7 @@ record CoordinatorState(
                         RequestFailure.of(
                                 ErrorCode.OUTCOME_UNKNOWN,
                                 "an earlier attempt may have taken effect; the last one ended with "
-                                        + ((Failed) outcome).failure().code()
-                                        + ": "
-                                        + ((Failed) outcome).failure().message()))
+                                        + ((Failed) outcome).failure().messageWithCode()))
                 : outcome;
     }
 }

@@ -77,9 +77,7 @@ public final class RetrySchedule {
                     RequestFailure.of(
                             ErrorCode.UNAVAILABLE,
                             "no replica could serve the request before the deadline; the last error was "
-                                    + last.code()
-                                    + ": "
-                                    + last.message());
+                                    + last.messageWithCode());
             default -> last;
         };
     }
