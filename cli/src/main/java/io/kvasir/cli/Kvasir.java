@@ -25,6 +25,7 @@ import io.kvasir.cli.transfer.ExportCommand;
 import io.kvasir.cli.transfer.ImportCommand;
 import io.kvasir.cli.user.UserCommand;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
+import io.kvasir.runtime.lifecycle.CarrierWatchdog;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -89,6 +90,7 @@ public final class Kvasir {
     private Kvasir() {}
 
     public static void main(String[] arguments) {
+        CarrierWatchdog.start();
         System.exit(run(Screen.ofProcess(), arguments));
     }
 

@@ -62,6 +62,15 @@ final class KvasirProcess implements AutoCloseable {
         throw new IllegalStateException("it ended without '" + text + "' after:\n" + before);
     }
 
+    String threadDump() throws IOException {
+        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+        Process dump =
+                new ProcessBuilder(jcmd.toString(), Long.toString(process.pid()), "Thread.print")
+                        .redirectErrorStream(true)
+                        .start();
+        return new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
     /// Stops it gracefully, as Ctrl-C does.
     ///
     /// @return its exit status

@@ -9,7 +9,7 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 ///
 /// In JDK 25 a virtual thread that blocks while it loads a class is pinned to its carrier. If all
 /// carriers are pinned on a lock that an unmounted virtual thread is to take next, the process
-/// deadlocks. With two processors that takes only two threads, typically while a server starts.
+/// deadlocks (JDK-8369019). With two processors that takes only two threads, typically at startup.
 ///
 /// Class loading is blocked during that deadlock, so the loop uses only classes that [#start] has
 /// loaded, and does not log.
