@@ -15,6 +15,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.vector.DistanceFunction;
 import io.kvasir.model.vector.PackedVector;
 import io.kvasir.model.vector.Scorer;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.sql.SQLException;
 import java.util.List;
@@ -120,7 +121,7 @@ public final class VectorBenchmark extends ClusterBenchmark {
         return sum;
     }
 
-    private double pgvector(String url, boolean isInline) throws SQLException {
+    private double pgvector(String url, boolean isInline) throws IOException {
         screen.err().println("measuring pgvector");
         try (PgvectorTable table = new PgvectorTable(url)) {
             table.fill(vectors, this::vector, isInline);
@@ -128,6 +129,10 @@ public final class VectorBenchmark extends ClusterBenchmark {
             return searchNanos(
                     () -> ServerCpu.consumed(pids).toNanos(),
                     () -> table.search(vector(random.nextLong()), TOP_K));
+        } catch (SQLException e) {
+            throw new IOException(
+                    "--pgvector needs a running PostgreSQL after `CREATE EXTENSION vector`: "
+                            + e.getMessage());
         }
     }
 

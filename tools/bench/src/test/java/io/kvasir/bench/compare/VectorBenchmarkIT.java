@@ -32,6 +32,21 @@ class VectorBenchmarkIT {
     }
 
     @Test
+    @Tag("soak")
+    void saysWhatPgvectorNeeds(@TempDir Path directory) {
+        int status =
+                command.run(
+                        "bench",
+                        "vectors",
+                        "--nodes=1",
+                        "--dir=" + directory,
+                        "--pgvector=jdbc:missing:");
+
+        assertThat(status).isEqualTo(1);
+        assertThat(command.errors()).contains("CREATE EXTENSION vector").doesNotContain("\tat ");
+    }
+
+    @Test
     void rejectsOptionOutOfRange() {
         assertThat(command.run("bench", "vectors", "--dimensions=4097")).isEqualTo(2);
         assertThat(command.errors()).contains("dimensions is 4097");
