@@ -15,6 +15,7 @@ import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.StreamLogAppender;
 import io.kvasir.replication.ratis.read.ReadIndexQueries;
+import io.kvasir.replication.ratis.read.TermClient;
 import io.kvasir.replication.ratis.transport.LogConnections;
 import io.kvasir.replication.ratis.transport.LogConnections.Connection;
 import java.io.IOException;
@@ -25,9 +26,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -185,6 +188,7 @@ final class TestCluster implements AutoCloseable {
     private final UnaryOperator<RatisConfig> settings;
     private final ReplicationMetrics metrics;
     private volatile Predicate<AppendEntriesRequestProto> lost = _ -> false;
+    private volatile Predicate<TermClient.Callback> heldQuery = _ -> false;
 
     TestCluster(Path root, UnaryOperator<RatisConfig> settings, ReplicationMetrics metrics) {
         this.root = root;
@@ -192,7 +196,9 @@ final class TestCluster implements AutoCloseable {
         this.metrics = metrics;
         CodeInjectionForTesting.put(
                 ReadIndexQueries.QUERYING,
-                (local, remote, _) -> CUT.contains(local + ">" + remote));
+                (local, remote, callback) ->
+                        CUT.contains(local + ">" + remote)
+                                || heldQuery.test((TermClient.Callback) callback[0]));
         for (String point : List.of("appendEntries", "requestVote", "installSnapshot")) {
             CodeInjectionForTesting.put(
                     "RaftServerImpl." + point,
@@ -214,6 +220,15 @@ final class TestCluster implements AutoCloseable {
     /// Drops these messages from now on.
     void lose(Predicate<AppendEntriesRequestProto> appends) {
         lost = appends;
+    }
+
+    /// Sends no term queries from now on.
+    ///
+    /// @return receives the callback of each
+    Queue<TermClient.Callback> holdTermQueries() {
+        Queue<TermClient.Callback> held = new ConcurrentLinkedQueue<>();
+        heldQuery = held::add;
+        return held;
     }
 
     /// For tests that need a stable leader: a briefly overloaded machine must not cause an

@@ -2,6 +2,7 @@ package io.kvasir.replication.ratis.leader;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -49,6 +50,7 @@ public final class FollowerTap implements LeaderState {
     private final long termStartIndex;
 
     private final ArrayDeque<SentRound> sent = new ArrayDeque<>();
+    private final AtomicLong queriedRound = new AtomicLong(-1);
     private volatile @Nullable StreamLogAppender appender;
     private volatile long sentRound = -1;
     private volatile long ackedRound = -1;
@@ -94,6 +96,13 @@ public final class FollowerTap implements LeaderState {
     /// leader.
     public long confirmedRound() {
         return Math.max(ackedRound, confirmedRound);
+    }
+
+    /// Records that the caller sends a term query for this round.
+    ///
+    /// @return false if none is needed, because there was one for this round or a later one
+    public boolean beginQuery(long round) {
+        return queriedRound.getAndAccumulate(round, Math::max) < round;
     }
 
     /// Records that a term query of this round returned a term no later than the leader's.

@@ -16,8 +16,12 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 /// The term queries of a ReadIndex round. The leader queries just enough followers for a quorum,
 /// choosing the fastest. If one is late, it also queries the others. If one cannot respond or
 /// reports a later term, it falls back to Ratis's heartbeats.
+///
+/// No follower is queried twice for a round. Otherwise each late query would cause more, and they
+/// would multiply for as long as responses are late.
 public final class ReadIndexQueries {
-    /// The injection point at which tests drop queries, as they drop Ratis's requests.
+    /// The injection point at which tests drop queries, as they drop Ratis's requests. Its argument
+    /// is the query's callback.
     public static final String QUERYING = "ReadIndexQueries.ask";
 
     private final RaftGroupId group;
@@ -56,7 +60,7 @@ public final class ReadIndexQueries {
         return members.stream().anyMatch(member -> member.getId().equals(tap.peer()));
     }
 
-    /// @return the number of followers queried
+    /// @return the number of followers queried, now or earlier
     private int query(long term, long round, int most, Predicate<FollowerTap> eligible) {
         long now = System.nanoTime();
         List<FollowerTap> fastest =
@@ -68,7 +72,8 @@ public final class ReadIndexQueries {
                         .toList();
         int count = 0;
         for (FollowerTap tap : fastest) {
-            if (count < most && query(tap, new Callback(tap, term, round))) {
+            if (count < most
+                    && (!tap.beginQuery(round) || query(tap, new Callback(tap, term, round)))) {
                 count++;
             }
         }
@@ -76,7 +81,7 @@ public final class ReadIndexQueries {
     }
 
     private boolean query(FollowerTap tap, Callback callback) {
-        return CodeInjectionForTesting.execute(QUERYING, self, tap.peer())
+        return CodeInjectionForTesting.execute(QUERYING, self, tap.peer(), callback)
                 || terms.query(tap.address(), group, callback);
     }
 
@@ -102,7 +107,7 @@ public final class ReadIndexQueries {
 
         @Override
         public void late() {
-            query(term, round, Integer.MAX_VALUE, other -> !other.peer().equals(tap.peer()));
+            query(term, round, Integer.MAX_VALUE, _ -> true);
         }
     }
 }
