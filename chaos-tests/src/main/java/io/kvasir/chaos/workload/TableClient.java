@@ -25,6 +25,9 @@ final class TableClient implements Step {
     private int names;
     private int incarnations;
 
+    /// Whether a request for the current name had an unknown outcome.
+    private boolean isInDoubt;
+
     TableClient(String prefix, DynamoDbCaller caller, Recorder recorder) {
         this.prefix = prefix;
         this.caller = caller;
@@ -44,7 +47,10 @@ final class TableClient implements Step {
                         && isProtected()
                         && done("UpdateTable", protecting(false))
                         && done("DeleteTable", "");
-        names += ended ? 0 : 1;
+        if (!ended || isInDoubt) {
+            names++;
+            isInDoubt = false;
+        }
     }
 
     private boolean isWritten(String incarnation) throws InterruptedException {
@@ -137,6 +143,7 @@ final class TableClient implements Step {
         long invoked = Recorder.now();
         Response response =
                 caller.call(operation, "{\"TableName\":\"" + name() + "\"" + more + "}");
+        isInDoubt |= response instanceof Response.Failed failed && failed.unknown();
         recorder.event(
                 "dynamodb",
                 operation + " of a short-lived table",

@@ -14,6 +14,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +29,11 @@ class DynamoDbClientsTest {
 
     private final Recorder recorder = new Recorder();
     private final RandomGenerator random = new Seed(3).random("test");
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+
+    /// The HTTP status of each request, by its number from 1.
+    private volatile IntUnaryOperator status = _ -> 200;
+
     private HttpServer endpoint;
     private DynamoDbCaller caller;
 
@@ -36,11 +43,15 @@ class DynamoDbClientsTest {
         endpoint.createContext(
                 "/",
                 exchange -> {
-                    exchange.getRequestBody().readAllBytes();
+                    requests.add(
+                            new String(
+                                    exchange.getRequestBody().readAllBytes(),
+                                    StandardCharsets.UTF_8));
                     byte[] response =
                             "{\"Attributes\":{\"n\":{\"N\":\"1\"}}}"
                                     .getBytes(StandardCharsets.UTF_8);
-                    exchange.sendResponseHeaders(200, response.length);
+                    exchange.sendResponseHeaders(
+                            status.applyAsInt(requests.size()), response.length);
                     exchange.getResponseBody().write(response);
                     exchange.close();
                 });
@@ -83,6 +94,31 @@ class DynamoDbClientsTest {
         assertThat(recorder.compared().get("tables").wrong())
                 .anyMatch(wrong -> wrong.contains("missing"))
                 .anyMatch(wrong -> wrong.contains("deleted though protected"));
+    }
+
+    /// A router may still be retrying the write, which could then reach the next table of that
+    /// name.
+    @Test
+    void tableClientAbandonsNameAfterWriteWithUnknownOutcome() throws InterruptedException {
+        int requestsPerCycle = 10;
+        int protectedDelete = 8;
+        int putOfSecondCycle = requestsPerCycle + 2;
+        status =
+                number ->
+                        number == putOfSecondCycle
+                                ? 500
+                                : number % requestsPerCycle == protectedDelete ? 400 : 200;
+        TableClient client = new TableClient("table-", caller, recorder);
+
+        for (int cycle = 0; cycle < 4; cycle++) {
+            client.run();
+        }
+
+        assertThat(requests)
+                .hasSize(4 * requestsPerCycle)
+                .filteredOn(request -> request.contains("KeySchema"))
+                .map(request -> request.replaceFirst("(?s).*(table-\\d).*", "$1"))
+                .containsExactly("table-0", "table-0", "table-1", "table-1");
     }
 
     private static void repeat(Step client) throws InterruptedException {
