@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
@@ -52,8 +53,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// transactions, and split and merged partitions.
 ///
 /// From 0.2.0 on there is also the table `Orders`, with two GSIs, an LSI, TTL, and a stream that
-/// spans splits and a merge. The nodes' clocks are set to just after the archives were made, so
-/// that nothing in them expires as the calendar moves on.
+/// spans splits and a merge, and from 0.3.0 on a backup of each table. The nodes' clocks are set to
+/// just after the archives were made, so that nothing in them expires as the calendar moves on.
 class ReleasedDataIT {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
@@ -65,7 +66,7 @@ class ReleasedDataIT {
 
     /// Later than every write in the archives, and within the 30 days for which `Orders` keeps
     /// changes.
-    private static final Instant AFTER_RELEASE = Instant.parse("2026-12-27T00:00:00Z");
+    private static final Instant AFTER_RELEASE = Instant.parse("2026-12-30T00:00:00Z");
 
     private static final Map<String, String> ORDERS = Map.of("TableName", "Orders");
     private static final List<String> INDEXES = List.of("byCity", "byState", "byTotal");
@@ -102,6 +103,22 @@ class ReleasedDataIT {
                 });
     }
 
+    @Test
+    void opensTheDataOfRelease030AndRestoresItsBackups() throws Exception {
+        open(
+                "0.3.0",
+                (client, dynamoDb) -> {
+                    List<String> tables = client.listTables();
+                    assertThat(tables).containsExactly("Bytes", "Number", "Orders", "Text");
+                    assertItemsAreUnchanged(client);
+                    assertOrdersAreUnchanged(dynamoDb);
+                    awaitUnchangedStream(dynamoDb);
+                    for (String table : tables) {
+                        assertHolds(client, restoreBackup(dynamoDb, table), table + ".backup");
+                    }
+                });
+    }
+
     private void open(String version, Check check) throws Exception {
         unpack(version);
         LocalCluster cluster = movedHere();
@@ -131,14 +148,36 @@ class ReleasedDataIT {
 
     private void assertItemsAreUnchanged(KvasirClient client) throws IOException {
         for (String table : client.listTables()) {
-            List<Item> items = client.pages(Scan.of(table).strong()).items().toList();
-            List<Item> shown = shown(table);
-            assertThat(items).as(table).hasSameSizeAs(shown);
-            assertThat(new HashSet<>(items)).as(table).isEqualTo(new HashSet<>(shown));
+            assertHolds(client, table, table);
         }
         Item added = Item.of("p", AttributeValue.of("a")).with("s", AttributeValue.of("b"));
         client.put(PutItem.into("Text", added));
         assertThat(client.get(GetItem.from("Text", added).strong()).item()).contains(added);
+    }
+
+    private void assertHolds(KvasirClient client, String table, String export) throws IOException {
+        List<Item> items = client.pages(Scan.of(table).strong()).items().toList();
+        List<Item> shown = shown(export);
+        assertThat(items).as(table).hasSameSizeAs(shown);
+        assertThat(new HashSet<>(items)).as(table).isEqualTo(new HashSet<>(shown));
+    }
+
+    /// @return the name of the restored table
+    private static String restoreBackup(DynamoDbCalls dynamoDb, String table) throws Exception {
+        String restored = "Restored" + table;
+        String arn =
+                dynamoDb.call("ListBackups", Map.of("TableName", table))
+                        .at("/BackupSummaries/0/BackupArn")
+                        .asText();
+        dynamoDb.call(
+                "RestoreTableFromBackup", Map.of("BackupArn", arn, "TargetTableName", restored));
+        eventually(() ->
+                assertThat(
+                                dynamoDb.call("DescribeTable", Map.of("TableName", restored))
+                                        .at("/Table/TableStatus")
+                                        .asText())
+                        .isEqualTo("ACTIVE"));
+        return restored;
     }
 
     /// Index reads are eventually consistent: replicas may still replay their logs.
@@ -289,6 +328,7 @@ class ReleasedDataIT {
                                     Matcher.quoteReplacement(
                                             old.group(1) + ": '" + server.data() + "'")));
         }
+        cluster.useArchive(ArchiveLocation.of(cluster.archive()).toString());
         return cluster;
     }
 
@@ -300,8 +340,8 @@ class ReleasedDataIT {
                 StandardOpenOption.WRITE);
     }
 
-    private List<Item> shown(String table) throws IOException {
-        return Files.readAllLines(directory.resolve("shown").resolve(table + ".jsonl")).stream()
+    private List<Item> shown(String export) throws IOException {
+        return Files.readAllLines(directory.resolve("shown").resolve(export + ".jsonl")).stream()
                 .map(line -> JsonItems.read(line, JsonFormat.DYNAMODB))
                 .toList();
     }
