@@ -6,10 +6,13 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ControlPlaneMember;
 import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.PartitionStatus;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A poller that queries the cluster several times a second. It keeps the latest cluster status,
@@ -160,11 +164,39 @@ public final class ClusterWatch implements AutoCloseable {
     /// @param entriesBehindMax see [ReplicaHealth]
     /// @return the remaining problem on timeout; empty if the cluster is healthy
     public Optional<String> awaitWhole(long millisMax, long entriesBehindMax) {
+        return await(
+                millisMax,
+                () ->
+                        now().map(cluster -> ReplicaHealth.lacks(cluster, entriesBehindMax))
+                                .orElse(Optional.of("no control plane leader responds")));
+    }
+
+    /// Waits until the control plane considers no node slow.
+    ///
+    /// @return the remaining problem on timeout
+    public Optional<String> awaitNoSlowNode(long millisMax) {
+        return await(millisMax, this::slowNode);
+    }
+
+    private Optional<String> slowNode() {
+        try {
+            return command(
+                            MaintenanceGrpc.getCheckHealthMethod(),
+                            CheckHealthRequest.getDefaultInstance())
+                    .getProblemsList()
+                    .stream()
+                    .filter(problem -> problem.getCode().equals("node-slow"))
+                    .map(HealthProblem::getReason)
+                    .findFirst();
+        } catch (RequestFailedException e) {
+            return Optional.of("the health check failed: " + e.getMessage());
+        }
+    }
+
+    private static Optional<String> await(long millisMax, Supplier<Optional<String>> problem) {
         long start = System.nanoTime();
         while (true) {
-            Optional<String> lacks =
-                    now().map(cluster -> ReplicaHealth.lacks(cluster, entriesBehindMax))
-                            .orElse(Optional.of("no control plane leader responds"));
+            Optional<String> lacks = problem.get();
             if (lacks.isEmpty() || System.nanoTime() - start > millisMax * 1_000_000) {
                 return lacks;
             }

@@ -3,6 +3,7 @@ package io.kvasir.chaos.fault;
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Supervision;
+import io.kvasir.chaos.workload.Probes;
 import io.kvasir.testkit.Seed;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,12 @@ public final class FaultDriver {
     /// The duration of a timed fault.
     public static final Duration TIMED = Duration.ofSeconds(15);
 
+    /// The least duration of a fault that bounds latency.
+    static final Duration MEASURED = Duration.ofSeconds(40);
+
+    /// The time before a fault in which its normal latency is measured.
+    public static final Duration BASELINE = Duration.ofSeconds(15);
+
     /// Lets clients connect and servers finish starting, which is no part of a failover.
     private static final Duration REST_BEFORE_TIMED = Duration.ofSeconds(10);
 
@@ -47,6 +54,7 @@ public final class FaultDriver {
     private final DisposableCluster cluster;
     private final ClusterWatch watch;
     private final FaultFactory maker;
+    private final Optional<Probes> probes;
     private final RandomGenerator random;
     private final Consumer<String> log;
     private final List<FaultKind> wanted;
@@ -57,6 +65,7 @@ public final class FaultDriver {
     /// The kinds injected so far, including the current one.
     private final Set<FaultKind> made = EnumSet.noneOf(FaultKind.class);
 
+    /// @param probes required by the faults that bound latency
     /// @param log receives progress messages
     public FaultDriver(
             DisposableCluster cluster,
@@ -64,9 +73,11 @@ public final class FaultDriver {
             List<FaultKind> wanted,
             Seed seed,
             OverloadFault overload,
+            Optional<Probes> probes,
             Consumer<String> log) {
         this.cluster = cluster;
         this.watch = watch;
+        this.probes = probes;
         this.random = seed.random("faults");
         this.maker = new FaultFactory(cluster, watch, random, this::awaitWhole, overload);
         this.log = log;
@@ -97,11 +108,15 @@ public final class FaultDriver {
             return false;
         }
         FaultKind kind = draw();
-        if (kind.isTimed()) {
+        if (kind.isTimed() && !kind.boundsLatency()) {
             Thread.sleep(REST_BEFORE_TIMED);
         }
         revive();
         if ((kind.destroys() || kind.isTimed()) && !becomesWhole(kind)) {
+            return true;
+        }
+        if (kind.boundsLatency()) {
+            measure(kind, probes.orElseThrow());
             return true;
         }
         Fault fault = maker.make(kind);
@@ -119,6 +134,15 @@ public final class FaultDriver {
         return true;
     }
 
+    private void measure(FaultKind kind, Probes probing) throws InterruptedException {
+        probing.setMeasuring(true);
+        Thread.sleep(REST_BEFORE_TIMED.plus(BASELINE));
+        var _ = make(kind, maker.make(kind, probing.leaders()));
+        probing.setMeasuring(false);
+        // The next fault must not hit a probe that counts for this one.
+        Thread.sleep(REST_MILLIS_MIN);
+    }
+
     private FaultKind draw() {
         if (deck.isEmpty()) {
             deck.addAll(wanted);
@@ -127,6 +151,11 @@ public final class FaultDriver {
             }
             // The faults of zones come first, so that short runs have them.
             deck.sort(Comparator.comparing(kind -> kind.needs() == FaultKind.Needs.ZONES));
+            // So do those that bound latency, with the restarts last, which leave all servers cold.
+            deck.sort(
+                    Comparator.comparing(FaultKind::boundsLatency)
+                            .thenComparing(kind ->
+                                    kind.boundsLatency() && kind != FaultKind.TIMED_RESTART));
         }
         return deck.removeLast();
     }
@@ -204,6 +233,10 @@ public final class FaultDriver {
 
     private boolean becomesWhole(FaultKind kind) {
         Optional<String> lacks = awaitWhole(WHOLE_MILLIS_MAX, ENTRIES_BEHIND_MAX);
+        if (lacks.isEmpty() && kind.boundsLatency()) {
+            // Only a minority of the nodes is ever avoided.
+            lacks = watch.awaitNoSlowNode(WHOLE_MILLIS_MAX);
+        }
         lacks.ifPresent(what -> {
             log.accept(kind + " skipped: the cluster is not healthy: " + what);
             record(

@@ -44,6 +44,12 @@ final class FaultFactory {
 
     /// The reason why a fault cannot be injected here; empty if it can.
     static Optional<String> missing(FaultKind kind, DisposableCluster cluster) {
+        // A region of a global table has one control plane, and a stretched cluster one node near
+        // its clients.
+        if (kind.boundsLatency()
+                && (cluster.controlPlanes().size() == 1 || !cluster.zones().isEmpty())) {
+            return Optional.of("cannot be combined with --regions or --stretched");
+        }
         return missing(kind, kind.needs(), cluster);
     }
 
@@ -73,7 +79,9 @@ final class FaultFactory {
                 if (cluster.disks().isEmpty()) {
                     yield Optional.of(LoopDisks.missing().orElse("no loop disks were created"));
                 }
-                yield kind == FaultKind.DISK_SLOW ? LoopDisks.whyNotThrottled() : Optional.empty();
+                yield kind == FaultKind.DISK_SLOW || kind == FaultKind.TIMED_SLOW_SYNC
+                        ? LoopDisks.whyNotThrottled()
+                        : Optional.empty();
             }
             case REGIONS -> Optional.of("requires --regions 2");
             case THREE_REGIONS -> Optional.of("requires --regions 3");
@@ -87,6 +95,17 @@ final class FaultFactory {
 
     private LoopDisks disks() {
         return cluster.disks().orElseThrow();
+    }
+
+    /// Makes a fault that [bounds latency][FaultKind#boundsLatency].
+    ///
+    /// @param probed the nodes that lead a probed partition; slowing another would show nothing
+    Fault make(FaultKind kind, List<String> probed) {
+        return switch (kind) {
+            case TIMED_SLOW_SYNC -> machine.slowSyncs(disks(), aim.oneOf(probed));
+            case TIMED_STUTTER -> processes.stuttering(aim.oneOf(probed));
+            default -> processes.rollingGracefully();
+        };
     }
 
     Fault make(FaultKind kind) {

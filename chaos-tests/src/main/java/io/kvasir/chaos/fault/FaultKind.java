@@ -73,6 +73,9 @@ public enum FaultKind {
     TIMED_KILL(Needs.NOTHING, "a leader is down for 15 s; service must resume within 10 s"),
     TIMED_PAUSE(Needs.NOTHING, "the same with SIGSTOP and SIGCONT"),
     TIMED_FOLLOWER_CUT(Needs.NETWORK, "the same with the link from a leader to one follower"),
+    TIMED_SLOW_SYNC(Needs.LOOP_DISKS, "a leader's syncs take 100 ms; latency must recover"),
+    TIMED_STUTTER(Needs.NOTHING, "the same with a leader that stops for 200 of every 300 ms"),
+    TIMED_RESTART(Needs.NOTHING, "all servers restart, one at a time; no request may fail"),
     OVERLOAD(
             Needs.NOTHING,
             "a table is flooded for 15 s; no write may be lost and no leader change"),
@@ -151,7 +154,13 @@ public enum FaultKind {
         return this == TIMED_KILL
                 || this == TIMED_PAUSE
                 || this == TIMED_FOLLOWER_CUT
-                || this == OVERLOAD;
+                || this == OVERLOAD
+                || boundsLatency();
+    }
+
+    /// Whether latency and errors during this timed fault are checked.
+    public boolean boundsLatency() {
+        return this == TIMED_SLOW_SYNC || this == TIMED_STUTTER || this == TIMED_RESTART;
     }
 
     /// Whether the fault adds or removes replicas of a global table.

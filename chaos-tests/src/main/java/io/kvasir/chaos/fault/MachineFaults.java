@@ -27,6 +27,11 @@ final class MachineFaults {
     private static final long SERVICE_PAUSE_MILLIS = 200;
     private static final int CPU_PERCENT = 10;
     private static final int SLOW_WRITES_PER_SECOND = 10;
+
+    /// Less than one write per 100 ms slice of the kernel's throttle, so that even a lone sync
+    /// waits.
+    private static final int SLOW_SYNCS_PER_SECOND = 9;
+
     private static final List<String> JUMPS = List.of("+3600", "-3600", "+86400", "-86400", "+30");
 
     private final TargetSelector aim;
@@ -122,13 +127,21 @@ final class MachineFaults {
     }
 
     Fault slow(LoopDisks disks) {
-        ServerProcess node = aim.leader();
+        return throttled(disks, aim.leader(), SLOW_WRITES_PER_SECOND, lasts());
+    }
+
+    Fault slowSyncs(LoopDisks disks, ServerProcess node) {
+        return throttled(disks, node, SLOW_SYNCS_PER_SECOND, FaultDriver.MEASURED);
+    }
+
+    private static Fault throttled(
+            LoopDisks disks, ServerProcess node, int writesPerSecond, Duration lasts) {
         return new Fault(
                 node.name(),
-                lasts(),
+                lasts,
                 () -> {
-                    disks.throttle(node, SLOW_WRITES_PER_SECOND);
-                    return SLOW_WRITES_PER_SECOND + " writes a second";
+                    disks.throttle(node, writesPerSecond);
+                    return writesPerSecond + " writes a second";
                 },
                 () -> {
                     disks.unthrottle(node);

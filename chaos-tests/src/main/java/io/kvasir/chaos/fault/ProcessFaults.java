@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Faults that need only signals and the servers' own directories.
 final class ProcessFaults {
@@ -19,6 +21,10 @@ final class ProcessFaults {
     private static final long DOWN_MILLIS_MAX = 6_000;
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 20_000;
+
+    /// Ends by itself with the process, so it cannot outlive the run.
+    private static final String STUTTER =
+            "while kill -STOP $0; do sleep 0.2; kill -CONT $0; sleep 0.1; done";
 
     private final DisposableCluster cluster;
     private final Healing healing;
@@ -72,6 +78,24 @@ final class ProcessFaults {
                 });
     }
 
+    Fault stuttering(ServerProcess node) {
+        AtomicReference<Optional<Process>> loop = new AtomicReference<>(Optional.empty());
+        return new Fault(
+                node.name(),
+                FaultDriver.MEASURED,
+                () -> {
+                    String pid = node.pid().orElseThrow().toString();
+                    loop.set(
+                            Optional.of(new ProcessBuilder("/bin/sh", "-c", STUTTER, pid).start()));
+                    return "";
+                },
+                () -> {
+                    loop.get().ifPresent(shell -> shell.destroyForcibly().onExit().join());
+                    signal(node, "CONT");
+                    return "";
+                });
+    }
+
     private static void signal(ServerProcess server, String signal) {
         server.pid().ifPresent(pid -> Shell.run("/bin/sh", "-c", "kill -" + signal + " " + pid));
     }
@@ -96,6 +120,29 @@ final class ProcessFaults {
                     for (ServerProcess node : cluster.nodes()) {
                         node.stop(STOP_TIMEOUT);
                         started(List.of(node));
+                    }
+                    return "";
+                },
+                () -> "");
+    }
+
+    /// Restarts all servers one at a time, with the waits that the manual prescribes. The nodes
+    /// come first, so that their leaderships return while the fault lasts.
+    Fault rollingGracefully() {
+        List<ServerProcess> servers =
+                Stream.of(cluster.nodes(), cluster.routers(), cluster.controlPlanes())
+                        .flatMap(List::stream)
+                        .toList();
+        return new Fault(
+                "all servers, one after the other",
+                FaultDriver.MEASURED,
+                () -> {
+                    for (ServerProcess server : servers) {
+                        server.stop(STOP_TIMEOUT);
+                        started(List.of(server));
+                        if (server.role() == ServerProcess.Role.NODE) {
+                            server.awaitReplicas(Duration.ofMillis(REBUILT_MILLIS_MAX));
+                        }
                     }
                     return "";
                 },

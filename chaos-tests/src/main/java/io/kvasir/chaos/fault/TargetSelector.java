@@ -93,6 +93,11 @@ final class TargetSelector {
                 .orElse(cluster.controlPlanes().get(otherwise));
     }
 
+    /// One of these nodes, or any leader if there is none.
+    ServerProcess oneOf(List<String> names) {
+        return names.isEmpty() ? leader() : cluster.server(names.get(random.nextInt(names.size())));
+    }
+
     ServerProcess router() {
         return cluster.routers().get(random.nextInt(cluster.routers().size()));
     }

@@ -86,6 +86,11 @@ public final class Checkers {
         if (!timed.isEmpty()) {
             verdicts.put("failover", Failover.check(probes, timed));
         }
+        List<FaultRecord> mild =
+                timed.stream().filter(each -> each.kind().boundsLatency()).toList();
+        if (!mild.isEmpty()) {
+            verdicts.put("latency", Latency.check(probes, mild));
+        }
         return verdicts;
     }
 

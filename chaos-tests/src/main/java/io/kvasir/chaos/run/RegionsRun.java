@@ -103,6 +103,7 @@ final class RegionsRun {
                         kinds,
                         options.seed().fork(name),
                         new OverloadFault(cluster.endpoints(), connections, watch, recorder),
+                        Optional.empty(),
                         line -> log.accept(name + " " + line));
         regions.add(new Region(name, cluster, core, watch, driver));
         VerifyRun.requireHealthy(watch);

@@ -12,6 +12,7 @@ import io.kvasir.chaos.fault.Upgrade;
 import io.kvasir.chaos.judge.Checkers;
 import io.kvasir.chaos.judge.Failover;
 import io.kvasir.chaos.judge.InterimCheckers;
+import io.kvasir.chaos.judge.Latency;
 import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.report.ReportFiles;
 import io.kvasir.chaos.report.RunSummary;
@@ -158,6 +159,7 @@ public final class VerifyRun {
                                     options.seed(),
                                     new OverloadFault(
                                             own.endpoints(), connections, watch, recorder),
+                                    Optional.of(workload.probes()),
                                     log));
             this.upgrade =
                     options.upgradeFrom()
@@ -206,7 +208,9 @@ public final class VerifyRun {
             long until = System.nanoTime() + options.durationNanos();
             long checked = System.nanoTime();
             while (driver.isPresent() && driver.get().runOne(until)) {
-                if (faults().getLast().kind().isTimed()) {
+                if (faults().getLast().kind().boundsLatency()) {
+                    Latency.describe(recorder.probes(), faults().getLast()).forEach(log);
+                } else if (faults().getLast().kind().isTimed()) {
                     log.accept(Failover.describe(recorder.probes(), faults().getLast()));
                 }
                 if (System.nanoTime() - checked > INTERIM_INTERVAL.toNanos()) {

@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// The threads of a workload's clients, which repeat their steps with random pauses.
 final class ClientThreads implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration RELAXED_PAUSE = Duration.ofSeconds(3);
 
     private final long pauseNanosMean;
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicReference<@Nullable Throwable> bug = new AtomicReference<>();
     private volatile boolean stopping;
+    private volatile boolean relaxed;
 
     /// @param stepsPerSecond the maximum rate of that many clients together
     ClientThreads(int clients, int stepsPerSecond) {
@@ -27,11 +29,20 @@ final class ClientThreads implements AutoCloseable {
         threads.add(Thread.ofVirtual().name("workload-" + name).start(() -> repeat(random, step)));
     }
 
+    /// Lengthens the pauses of all clients but the probes, or restores them.
+    void setRelaxed(boolean relaxed) {
+        this.relaxed = relaxed;
+    }
+
     private void repeat(RandomGenerator random, Step step) {
         try {
             while (!stopping) {
                 step.run();
-                Thread.sleep(Duration.ofNanos((long) (random.nextDouble() * 2 * pauseNanosMean)));
+                long mean =
+                        relaxed && !(step instanceof ProbeClient)
+                                ? Math.max(pauseNanosMean, RELAXED_PAUSE.toNanos())
+                                : pauseNanosMean;
+                Thread.sleep(Duration.ofNanos((long) (random.nextDouble() * 2 * mean)));
             }
         } catch (InterruptedException e) {
             // It was stopped.

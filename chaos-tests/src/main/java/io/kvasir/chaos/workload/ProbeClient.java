@@ -4,18 +4,19 @@ import io.kvasir.testkit.history.Action;
 import io.kvasir.testkit.history.Result;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// An availability probe that continuously writes and reads its own item, to show when that item's
 /// partition is serving.
 final class ProbeClient implements Step {
-    private static final Duration PAUSE = Duration.ofMillis(500);
-
     private final ItemPlace place;
     private final AccessPath path;
     private final Recorder recorder;
+    private final Supplier<Duration> pause;
     private final ClientSession session = new ClientSession();
 
-    ProbeClient(ItemPlace place, AccessPath path, Recorder recorder) {
+    ProbeClient(ItemPlace place, AccessPath path, Recorder recorder, Supplier<Duration> pause) {
+        this.pause = pause;
         this.place = place;
         this.path = path;
         this.recorder = recorder;
@@ -29,7 +30,7 @@ final class ProbeClient implements Step {
                         && perform(new Action.Read(Action.Consistency.STRONG))
                                 instanceof Result.Seen;
         recorder.probe(new Recorder.Probe(place.table(), invoked, Recorder.now(), served));
-        Thread.sleep(PAUSE);
+        Thread.sleep(pause.get());
     }
 
     private Result perform(Action action) {

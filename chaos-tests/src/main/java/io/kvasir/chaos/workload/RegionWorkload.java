@@ -111,7 +111,11 @@ public final class RegionWorkload implements AutoCloseable {
         threads.start(
                 probe,
                 plan.seed().random(probe),
-                new ProbeClient(new ItemPlace(table, probe), region.path(), region.probes()));
+                new ProbeClient(
+                        new ItemPlace(table, probe),
+                        region.path(),
+                        region.probes(),
+                        () -> Probes.PAUSE));
     }
 
     private void operate(Region region, RandomGenerator random) {

@@ -29,7 +29,8 @@ public final class RouterPath implements AccessPath {
     private final Switchable<KvasirClient> client;
     private final Recorder recorder;
 
-    /// @param client must not generate tokens itself; closed with this object
+    /// @param client closed with this object; if a history records its writes, it must not generate
+    ///   tokens itself
     public RouterPath(Switchable<KvasirClient> client, Recorder recorder) {
         this.client = client;
         this.recorder = recorder;

@@ -54,6 +54,7 @@ public final class Workload implements AutoCloseable {
     private final ClientThreads threads;
     private final KeyPool keys;
     private final ListKeys lists;
+    private final Probes probes;
     private final BankClient bank;
     private final BackupClient backups;
     private final ThrottleClient throttled;
@@ -94,6 +95,7 @@ public final class Workload implements AutoCloseable {
         }
         this.keys = new KeyPool(tables, KEYS_PER_TABLE);
         this.lists = new ListKeys(tables);
+        this.probes = new Probes(tables, core::map, threads);
         this.bank = new BankClient(tables, core.data(), random("bank"), recorder, timeout());
         this.backups =
                 new BackupClient(tables, connect(FINAL_TIMEOUT), random("backups"), recorder);
@@ -296,12 +298,7 @@ public final class Workload implements AutoCloseable {
                     own,
                     new TransactionClient(1000 + i, core.data(), lists, own, recorder, timeout()));
         }
-        for (String table : tables) {
-            AccessPath path = new RouterPath(connect(TIMEOUT), recorder);
-            paths.add(path);
-            ItemPlace place = new ItemPlace(table, "probe");
-            threads.start("probe", seed.random(table), new ProbeClient(place, path, recorder));
-        }
+        probes.places().forEach(place -> startProbe(place, seed.random(place.table())));
         AccessPath shared = new DirectPath(core.data(), timeout(), recorder);
         RandomGenerator hot = seed.random("hot key");
         threads.start("hot-key", hot, new HotKeyClient(3000, shared, keys, hot, recorder));
@@ -322,6 +319,18 @@ public final class Workload implements AutoCloseable {
         for (int i = 0; i < optionalSteps.size(); i++) {
             threads.start("feature-" + i, seed.random("feature pauses " + i), optionalSteps.get(i));
         }
+    }
+
+    /// A probe retries its writes with tokens, as a client does by default.
+    private void startProbe(ItemPlace place, RandomGenerator random) {
+        var builder = KvasirClient.builder().endpoints(endpoints).timeout(TIMEOUT);
+        AccessPath path = new RouterPath(connections.client(builder), recorder);
+        paths.add(path);
+        threads.start("probe", random, new ProbeClient(place, path, recorder, probes::pause));
+    }
+
+    public Probes probes() {
+        return probes;
     }
 
     /// Starts backing up and restoring the bank. All routers must have an archive.
