@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.ReadIndexResult;
+import io.kvasir.replication.ratis.convert.RatisNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.RoleChanges;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +95,28 @@ final class IsolatedLeaderIT {
                     .isNotEmpty()
                     .allSatisfy(append ->
                             assertThat(result(append)).isInstanceOf(AppendResult.Rejected.class));
+        }
+    }
+
+    /// As after a pause of the leader while one replica is lost: only it can win the election.
+    @Test
+    void leaderThatLostItsQuorumIsElectedAgainIfItHasTheLongestLog() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, root)) {
+            cluster.write("before");
+            cluster.awaitConverged();
+            TestCluster.Node old = cluster.leader();
+            cluster.except(old).getFirst().stop();
+            cluster.isolate(old);
+            RaftServer.Division replica =
+                    old.server.raft().getDivision(RatisNames.group(cluster.group));
+            long next = replica.getRaftLog().getNextIndex();
+            var _ = old.log.append(bytes("only here"));
+            await().atMost(TestCluster.LONG)
+                    .until(() -> replica.getRaftLog().getNextIndex() > next);
+            RoleChanges.loseQuorum(replica);
+            await().atMost(TestCluster.LONG).until(() -> !old.log.leadership().ready());
+            TestCluster.heal();
+            assertThat(cluster.leader()).isSameAs(old);
         }
     }
 

@@ -3,6 +3,7 @@ package org.apache.ratis.server.impl;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LeaderState.StepDownReason;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,10 @@ public final class ElectionTimer extends FollowerState {
         this.lastTickNanos = nowNanos;
         this.lastContact = getLastRpcTime();
         waitSince(nowNanos);
+        if (reason == StepDownReason.LOST_MAJORITY_HEARTBEATS) {
+            // The others get a head start. Ratis waits 10 s, even if only this replica can win.
+            timeoutNanos += replica.properties().maxRpcTimeout().toLong(TimeUnit.NANOSECONDS);
+        }
     }
 
     /// Called by the timer thread several times per timeout. Never blocks.
@@ -93,7 +98,6 @@ public final class ElectionTimer extends FollowerState {
                     && getLastRpcTime() == last
                     && replica.getInfo().isFollower()
                     && replica.getRaftConf().containsInConf(replica.getId())
-                    && !lostMajorityHeartbeatsRecently()
                     && replica.isRunning()
                     && !Tombstones.inherited(replica)
                             .isAheadOf(replica.getState().getLastEntry())) {
