@@ -7,6 +7,7 @@ import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
 import io.kvasir.replication.ratis.leader.StreamLogAppender;
 import io.kvasir.replication.ratis.transport.LogConnections.Connection;
+import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.LifeCycle;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,8 +42,20 @@ class StreamLogAppenderIT {
         }
     }
 
+    /// A small request blocks the follower's network thread, and with it the whole connection.
     @Test
-    void reconnectsAfterResponseTimeout() throws Exception {
+    void reconnectsIfNothingOnTheConnectionResponds() {
+        assertThat(isConnectionKeptAfterUnanswered("two")).isFalse();
+    }
+
+    /// A large request blocks only its own group.
+    @Test
+    void keepsSharedConnectionIfOneGroupIsSilent() {
+        assertThat(isConnectionKeptAfterUnanswered("-".repeat(NonBlockingAppends.BYTES_MAX + 1)))
+                .isTrue();
+    }
+
+    private boolean isConnectionKeptAfterUnanswered(String text) {
         String taking = "RaftServerImpl.appendEntries";
         CountDownLatch go = new CountDownLatch(1);
         try (TestCluster cluster = TestCluster.of(3, root)) {
@@ -62,14 +76,16 @@ class StreamLogAppenderIT {
                         return false;
                     });
 
-            cluster.write("two");
-            await().atMost(TestCluster.LONG)
-                    .until(() -> TestCluster.connection(appender) != before);
+            Object first = stream(appender);
+            cluster.write(text);
+            await().atMost(TestCluster.LONG).until(() -> !first.equals(stream(appender)));
+            boolean kept = TestCluster.connection(appender) == before;
 
             go.countDown();
             cluster.write("three");
             cluster.awaitConverged();
-            assertThat(silent.state.texts()).containsSubsequence("one", "two", "three");
+            assertThat(silent.state.texts()).containsSubsequence("one", text, "three");
+            return kept;
         } finally {
             go.countDown();
             CodeInjectionForTesting.put(taking, (_, _, _) -> false);
@@ -126,6 +142,10 @@ class StreamLogAppenderIT {
                 .filter(each -> each.getFollowerId().equals(RatisNames.peer(to.id)))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    private static Object stream(StreamLogAppender appender) {
+        return FieldSupport.EXTRACTION.fieldValue("stream", Object.class, appender);
     }
 
     private static void awaited(CountDownLatch latch) {

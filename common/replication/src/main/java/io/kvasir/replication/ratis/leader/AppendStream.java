@@ -37,7 +37,6 @@ final class AppendStream
 
     private final StreamLogAppender appender;
     private final Connection connection;
-    private final long responseTimeoutNanos;
     private final LongSupplier windowBytes;
 
     /// In-flight requests with entries. Guarded by itself.
@@ -60,18 +59,12 @@ final class AppendStream
     /// Whether the follower has accepted entries since the last `forget`.
     private volatile boolean keepsUp;
 
-    /// @param responseTimeoutNanos a follower that takes longer to respond counts as silent
     /// @param windowBytes the limit on unacknowledged bytes, which bounds the memory of a follower
     ///   with a slow disk
-    AppendStream(
-            StreamLogAppender appender,
-            Connection connection,
-            long responseTimeoutNanos,
-            LongSupplier windowBytes) {
+    AppendStream(StreamLogAppender appender, Connection connection, LongSupplier windowBytes) {
         this.windowBytes = windowBytes;
         this.appender = appender;
         this.connection = connection;
-        this.responseTimeoutNanos = responseTimeoutNanos;
         this.requests =
                 (ClientCallStreamObserver<AppendEntriesRequestProto>)
                         ClientCalls.asyncBidiStreamingCall(
@@ -130,9 +123,10 @@ final class AppendStream
         }
     }
 
-    boolean isSilent(long nowNanos) {
+    /// Whether a response has been outstanding for longer than this.
+    boolean isSilent(long nowNanos, long timeoutNanos) {
         Long requested = awaitingSinceNanos;
-        return requested != null && nowNanos - requested > responseTimeoutNanos;
+        return requested != null && nowNanos - requested > timeoutNanos;
     }
 
     /// Whether a response to this call reflects the follower's current log.
@@ -212,6 +206,7 @@ final class AppendStream
     public void onNext(AppendEntriesReplyProto reply) {
         responded = true;
         awaitingSinceNanos = null;
+        connection.liveness().responded();
         FollowerInfo follower = appender.getFollower();
         follower.updateLastRpcResponseTime();
         long call = reply.getServerReply().getCallId();

@@ -3,6 +3,7 @@ package io.kvasir.replication.ratis.leader;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.LogReader;
 import io.kvasir.replication.ratis.transport.AppendPacer;
+import io.kvasir.replication.ratis.transport.Liveness;
 import io.kvasir.replication.ratis.transport.LogConnections;
 import io.kvasir.replication.ratis.transport.LogConnections.Connection;
 import io.kvasir.replication.ratis.transport.NonBlockingAppends;
@@ -224,13 +225,28 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
 
     private void runDeferred() {
         AppendStream open = stream;
-        if (open != null && open.isSilent(System.nanoTime())) {
-            connections.broken(open.connection());
-            ended(open, Status.DEADLINE_EXCEEDED);
-            open.cancel();
+        if (open != null) {
+            endIfSilent(open, System.nanoTime());
         }
         for (Runnable next = deferred.poll(); next != null; next = deferred.poll()) {
             next.run();
+        }
+    }
+
+    /// Retires the shared connection only if it is silent too. The ping comes early, so that the
+    /// next stream does not wait for another timeout on a dead connection.
+    private void endIfSilent(AppendStream open, long nowNanos) {
+        long pingNanos = responseTimeoutNanos / 3;
+        Liveness liveness = open.connection().liveness();
+        if (open.isSilent(nowNanos, pingNanos)) {
+            liveness.ping(nowNanos);
+        }
+        if (open.isSilent(nowNanos, responseTimeoutNanos)) {
+            if (liveness.isSilent(nowNanos, pingNanos)) {
+                connections.broken(open.connection());
+            }
+            ended(open, Status.DEADLINE_EXCEEDED);
+            open.cancel();
         }
     }
 
@@ -270,7 +286,6 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
                         new AppendStream(
                                 this,
                                 connections.take(getFollower().getPeer().getAddress()),
-                                responseTimeoutNanos,
                                 memory::windowBytes);
                 stream = open;
             }

@@ -20,6 +20,7 @@ public final class LogConnections implements AutoCloseable {
         private final ManagedChannel channel;
         private final AppendCoalescer appends;
         private final AppendPacer pacer;
+        private final Liveness liveness;
         private int users;
         private long unusedSinceNanos;
 
@@ -28,12 +29,17 @@ public final class LogConnections implements AutoCloseable {
             this.address = address;
             this.channel = channels.open(address, thread);
             this.appends = new AppendCoalescer(channel, thread, metrics);
+            this.liveness = new Liveness(channel);
             this.pacer =
                     new AppendPacer(
                             (nanos, task) -> {
                                 var _ = thread.schedule(task, nanos, TimeUnit.NANOSECONDS);
                             },
                             System::nanoTime);
+        }
+
+        public Liveness liveness() {
+            return liveness;
         }
 
         public AppendPacer pacer() {
