@@ -1,5 +1,6 @@
 package io.kvasir.replication;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.partition.ReplicaId;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -38,5 +39,11 @@ public record ReplicaStatus(
         followers =
                 Collections.unmodifiableSequencedMap(
                         new LinkedHashMap<>((Map<ReplicaId, FollowerProgress>) followers));
+    }
+
+    /// On the leader: a follower's disk pressure, if at least `FULL`.
+    public DiskPressure disk(ReplicaId follower) {
+        FollowerProgress progress = followers.get(follower);
+        return progress == null ? DiskPressure.NONE : progress.disk();
     }
 }

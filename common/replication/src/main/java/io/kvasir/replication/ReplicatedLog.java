@@ -25,6 +25,11 @@ public interface ReplicatedLog {
 
     ReplicaStatus status();
 
+    /// On the leader: whether a follower's disk is full. Much cheaper than [#status].
+    default boolean hasFullFollower() {
+        return false;
+    }
+
     int entryBytesMax();
 
     /// On the leader: makes `members` the configuration. It is rejected while another change is in

@@ -1,5 +1,6 @@
 package io.kvasir.control.health;
 
+import io.kvasir.model.cluster.DiskReserve;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 
@@ -10,14 +11,21 @@ import java.util.OptionalInt;
 /// @param cpuLoad recent CPU utilization of its machine, 0 to 1; empty if unknown
 public record NodeCapacity(
         long diskBytes, long diskFreeBytes, OptionalInt capacity, OptionalDouble cpuLoad) {
-    /// The fraction of a disk that must stay free: a full disk stops all replicas on it.
+    /// The fraction of a disk that must stay free, if that is more than the node's reserve.
     private static final double DISK_FREE_MIN = 0.02;
 
     public static final NodeCapacity UNKNOWN = ofCapacity(OptionalInt.empty());
 
     /// Whether the bytes fit on the disk; true if its size is unknown.
     public boolean hasDiskFor(long bytes) {
-        return diskBytes == 0 || diskFreeBytes - bytes > diskBytes * DISK_FREE_MIN;
+        return diskBytes == 0
+                || diskFreeBytes - bytes
+                        > Math.max(diskBytes * DISK_FREE_MIN, (double) resumeBytes());
+    }
+
+    /// The free space below which the node may be rejecting writes.
+    public long resumeBytes() {
+        return DiskReserve.of(diskBytes).resumeBytes();
     }
 
     /// 0 to 1; 1 if unknown.

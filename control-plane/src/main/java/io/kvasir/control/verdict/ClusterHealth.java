@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 
 /// The health verdict that the command, the console and the metric share.
 public final class ClusterHealth {
-    /// A disk is nearly full below both limits.
+    /// A disk is nearly full below both limits, or when its node may be rejecting writes.
     private static final double DISK_FREE_SHARE_MIN = 0.05;
 
     private static final long DISK_FREE_BYTES_MIN = 5L << 30;
@@ -87,8 +87,8 @@ public final class ClusterHealth {
                 "disk-full",
                 "node",
                 nodes(this::isNearlyFull),
-                "with less than 5% of the disk free",
-                "enlarge the disk, or add nodes");
+                "with a nearly full disk",
+                "delete data, enlarge the disk or add nodes; a partition rejects writes unless most of its replicas have free space");
         add(
                 "starting",
                 "node",
@@ -108,8 +108,9 @@ public final class ClusterHealth {
                         .report(node.id())
                         .map(NodeReport::capacity)
                         .filter(disk ->
-                                disk.diskFreeShare() < DISK_FREE_SHARE_MIN
-                                        && disk.diskFreeBytes() < DISK_FREE_BYTES_MIN)
+                                (disk.diskFreeShare() < DISK_FREE_SHARE_MIN
+                                                && disk.diskFreeBytes() < DISK_FREE_BYTES_MIN)
+                                        || disk.diskFreeBytes() < disk.resumeBytes())
                         .isPresent();
     }
 

@@ -92,6 +92,14 @@ class ClusterHealthTest {
                 "disk-full");
     }
 
+    @Test
+    void reportsSmallDiskThatIsInItsReserve() {
+        var disk =
+                new NodeCapacity(200 << 20, 55 << 20, OptionalInt.empty(), OptionalDouble.empty());
+        require(observed().with(report(3, List.of(), disk)), Verdict.DEGRADED, "disk-full");
+        assertThat(disk.hasDiskFor(0)).isFalse();
+    }
+
     private Observed observed() {
         return cluster.snapshot().observed();
     }

@@ -1,5 +1,6 @@
 package io.kvasir.node.app;
 
+import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
@@ -9,6 +10,7 @@ import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.feed.RoutedIndexPartitions;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.proposer.ClusterClock;
+import io.kvasir.node.proposer.DiskAdmission;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.ProposerMetrics;
 import io.kvasir.node.replica.ChangeLogQuota;
@@ -27,6 +29,7 @@ import io.kvasir.node.service.TransferService;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.cache.CachedNodeStore;
 import io.kvasir.node.store.cache.ItemCache;
+import io.kvasir.node.store.rocksdb.Reclaimer;
 import io.kvasir.node.store.rocksdb.RocksMetrics;
 import io.kvasir.node.store.rocksdb.RocksNodeStore;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
@@ -104,6 +107,7 @@ public final class StorageNode implements AutoCloseable {
     private final InspectionService inspection;
     private final ReplicaId self;
     private final DiskSpace disk;
+    private final DiskMonitor diskMonitor;
     private final Replicas replicas;
     private final GrpcLeaderReadIndex leaders;
     private final IndexFeeder indexes;
@@ -135,8 +139,12 @@ public final class StorageNode implements AutoCloseable {
 
     /// Starts a node with test hooks.
     public static StorageNode start(NodeConfig config, FaultHandler faults, Hooks hooks) {
+        return start(config, faults, hooks, new DiskSpace(config.data()));
+    }
+
+    static StorageNode start(NodeConfig config, FaultHandler faults, Hooks hooks, DiskSpace disk) {
         CarrierWatchdog.start();
-        return new StorageNode(config, faults, hooks);
+        return new StorageNode(config, faults, hooks, disk);
     }
 
     /// Hooks that let tests observe and alter a node.
@@ -205,7 +213,8 @@ public final class StorageNode implements AutoCloseable {
         }
     }
 
-    private StorageNode(NodeConfig config, FaultHandler faults, Hooks hooks) {
+    private StorageNode(NodeConfig config, FaultHandler faults, Hooks hooks, DiskSpace disk) {
+        this.disk = disk;
         this.config = config;
         this.faults = faults;
         try {
@@ -215,10 +224,10 @@ public final class StorageNode implements AutoCloseable {
             registry = Metrics.registry("node", config.id().value());
             tls = parts.add(ServerTls.start(config.tls(), Role.MEMBER, config.bind(), registry));
             inspection = new InspectionService("node", config.id().value(), registry);
-            disk = new DiskSpace(config.data());
+            diskMonitor = new DiskMonitor(disk, config.data());
             disk.bind(registry);
             RocksNodeStore rocks =
-                    parts.add(RocksNodeStore.open(directory.store(), memory(config, hooks)));
+                    parts.add(RocksNodeStore.open(directory.store(), memory(config, hooks), disk));
             assignments = new Assignments(directory);
             clusterClock = clusterClock(config, assignments, hooks.wallClock());
             membership = new ClusterMembership(directory);
@@ -244,6 +253,7 @@ public final class StorageNode implements AutoCloseable {
                             threads.loop("index-"), INDEX_SWEEPS, threads.guarded(indexes::sweep));
             capacity = new CapacityMeters(registry, System::nanoTime, heartbeats::reportSoon);
             executor = executor(hooks);
+            guardDisk(rocks);
             replicas.openStored();
             rpc = rpc(directory, network, lookups, hooks);
             directory.remember(STORAGE_PORT, rpc.port());
@@ -261,6 +271,13 @@ public final class StorageNode implements AutoCloseable {
                     ? failure
                     : new UncheckedIOException((IOException) e);
         }
+    }
+
+    private void guardDisk(RocksNodeStore rocks) {
+        replicas.admitBy(
+                new DiskAdmission(id().value(), diskMonitor, id -> capacity.of(id).table()));
+        diskMonitor.bind(registry);
+        diskMonitor.start(threads, parts, replicas, new Reclaimer(rocks));
     }
 
     private void logAddresses() {
@@ -457,6 +474,7 @@ public final class StorageNode implements AutoCloseable {
         RatisConfig settings =
                 RatisConfig.of(self, config.bind(), port, directory.raft())
                         .withTls(raftTls(tls))
+                        .withDisk(diskMonitor)
                         .withEntryBytesMax(RatisConfig.LARGE_ENTRY_BYTES_MAX)
                         .withElectionTimeouts(
                                 config.timing().electionMin(), config.timing().electionMax());
@@ -498,9 +516,10 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private long changeLogBytesMax(long changeBytes) {
+        long free = disk.freeBytes() - DiskReserve.of(disk.totalBytes()).resumeBytes();
         return config.changeLogBytesMax() > 0
                 ? config.changeLogBytesMax()
-                : ChangeLogQuota.defaultLimit(disk.totalBytes(), disk.freeBytes(), changeBytes);
+                : ChangeLogQuota.defaultLimit(disk.totalBytes(), free, changeBytes);
     }
 
     private void loopFailed(Throwable cause) {

@@ -1,5 +1,6 @@
 package io.kvasir.node.assignment;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
@@ -302,10 +303,12 @@ public final class Reconciler {
     /// out.
     public static boolean isCaughtUp(ReplicaId replica, ReplicaStatus status) {
         FollowerProgress follower = status.followers().get(replica);
+        // A follower that is low on disk space may not be sent the rest.
+        long behindMax = status.disk(replica).isAtLeast(DiskPressure.LOW) ? 0 : CAUGHT_UP_ENTRIES;
         return follower != null
                 && !follower.joining()
                 && follower.silentNanos() <= FOLLOWER_SILENT_NANOS_MAX
-                && follower.matchIndex() + CAUGHT_UP_ENTRIES >= status.commitIndex();
+                && follower.matchIndex() + behindMax >= status.commitIndex();
     }
 
     private @Nullable ReplicaId transferTarget(
@@ -313,7 +316,10 @@ public final class Reconciler {
         NodeId preferred = wanted.preferredLeader().orElse(null);
         if (preferred != null && !preferred.equals(self.node())) {
             ReplicaId to = sameNode(members, preferred);
-            if (to != null && wanted.members().contains(to) && isCaughtUp(to, status)) {
+            if (to != null
+                    && wanted.members().contains(to)
+                    && isCaughtUp(to, status)
+                    && !status.disk(to).isAtLeast(DiskPressure.FULL)) {
                 return to;
             }
         }

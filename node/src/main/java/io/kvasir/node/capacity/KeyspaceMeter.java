@@ -23,6 +23,7 @@ public final class KeyspaceMeter {
     final UnitMeter writes;
     final HotKeySampler hotKeys;
 
+    private volatile String table = "";
     private volatile String index = "";
     private volatile List<KeyspaceMeter> limitedIndexes = List.of();
 
@@ -86,11 +87,17 @@ public final class KeyspaceMeter {
         }
     }
 
+    /// The name of the table; empty until the control plane has sent it.
+    public String table() {
+        return table;
+    }
+
     String index() {
         return index;
     }
 
     void update(KeyspaceShares shares, List<KeyspaceMeter> indexes) {
+        table = shares.getTable();
         index = shares.getIndex();
         limitedIndexes = indexes;
         hotKeys.setMode(shares.getInsights());

@@ -1,5 +1,6 @@
 package io.kvasir.node.proposer;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.CommandOutcome;
@@ -61,6 +62,7 @@ public final class Proposer {
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
     private final IndexBacklogs indexBacklogs = new IndexBacklogs();
     private volatile boolean leading;
+    private volatile DiskAdmission space = DiskAdmission.NONE;
     private @Nullable EntryChain chain;
 
     /// A message to the loop from another thread.
@@ -153,7 +155,8 @@ public final class Proposer {
             submission.operations().forEach(operation -> operation.respond(failure));
             return submission.reply();
         }
-        List<Operation> admitted = indexBacklogs.admitted(submission.operations());
+        List<Operation> admitted =
+                indexBacklogs.admitted(space.admitted(submission.operations(), log));
         List<Operation> rejected = queue.addAll(admitted);
         schedule();
         if (!rejected.isEmpty()) {
@@ -166,7 +169,8 @@ public final class Proposer {
     /// @return completes with whether the command took effect, never exceptionally
     public CompletableFuture<Boolean> submit(SystemCommand command) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        if (acceptsCommands()) {
+        boolean fits = command.isFence() || space.disk().pressure() != DiskPressure.EXHAUSTED;
+        if (acceptsCommands() && fits) {
             queue.add(new SystemCommand.Pending(command, done));
             schedule();
         } else {
@@ -179,6 +183,10 @@ public final class Proposer {
     /// take its version from the machine's clock, and a version in the future is permanent.
     public boolean acceptsCommands() {
         return leading && clock.isSet().getAsBoolean();
+    }
+
+    public void admitBy(DiskAdmission admission) {
+        space = admission;
     }
 
     public void onLeadership(Leadership leadership) {

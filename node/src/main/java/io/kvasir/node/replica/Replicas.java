@@ -9,6 +9,7 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.transaction.TransactionId;
+import io.kvasir.node.proposer.DiskAdmission;
 import io.kvasir.node.proposer.ItemSizeCache;
 import io.kvasir.node.proposer.Proposer;
 import io.kvasir.node.proposer.ProposerClock;
@@ -78,6 +79,7 @@ public final class Replicas {
     private final CountSweeps countSweeps;
     private final ConditionWaiters childAwaited = new ConditionWaiters();
     private volatile Consumer<Replica> indexChangeListener = _ -> {};
+    private volatile DiskAdmission disk = DiskAdmission.NONE;
 
     /// @param self this node with its current storage id
     /// @param proposers runs the proposers, which rarely block on disk I/O
@@ -127,6 +129,11 @@ public final class Replicas {
     /// Sets the listener called on the apply thread when a replica has changes for global indexes.
     public void onIndexChanges(Consumer<Replica> listener) {
         indexChangeListener = listener;
+    }
+
+    /// Makes the replicas that start from now on reject writes that their disks have no space for.
+    public void admitBy(DiskAdmission admission) {
+        disk = admission;
     }
 
     /// Opens the replicas on disk. A store is created before its log and dropped after it, so a
@@ -303,6 +310,7 @@ public final class Replicas {
                                 new Proposer(
                                         its, partition, proposers, diskReads, clock, metrics, level,
                                         sizes));
+        replica.proposer().admitBy(disk);
         running.put(machine.partition(), replica);
         replica.onSplit(() -> onSplit(replica));
         replica.onIndexChange(() -> indexChangeListener.accept(replica));

@@ -22,6 +22,7 @@ import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Assignment;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
+import io.kvasir.proto.internal.v1.KeyspaceShares;
 import io.kvasir.proto.internal.v1.PartitionRef;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
@@ -32,6 +33,7 @@ import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.replication.ReplicaStatus;
+import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.tls.TlsConfig;
 import io.kvasir.runtime.trace.TracingConfig;
@@ -81,6 +83,9 @@ final class TestNodes implements AutoCloseable {
 
     /// The setting `change-logs-max` by node, for its next start.
     final Map<String, Long> changeLogLimits = new HashMap<>();
+
+    /// The disks that replace the real one, by node, for its next start.
+    final Map<String, DiskSpace> disks = new HashMap<>();
 
     /// 0 if the cluster has no id.
     private long cluster;
@@ -132,7 +137,8 @@ final class TestNodes implements AutoCloseable {
                                 faults.add(message + ": " + cause);
                             }
                         },
-                        hooks);
+                        hooks,
+                        disks.getOrDefault(name, new DiskSpace(config.data())));
         running.put(name, node);
         known.put(name, node.node());
         ManagedChannel old =
@@ -144,6 +150,12 @@ final class TestNodes implements AutoCloseable {
         if (old != null) {
             old.shutdownNow();
         }
+    }
+
+    /// Names a table, as the control plane does for the keyspaces that nodes report.
+    void name(KeyspaceId keyspace, String table) {
+        var shares = KeyspaceShares.newBuilder().setKeyspace(keyspace.value()).setTable(table);
+        running.values().forEach(node -> node.assign(respond().addShares(shares).build()));
     }
 
     private static int port(String address) {

@@ -2,6 +2,7 @@ package io.kvasir.node.assignment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.key.KeyRange;
@@ -43,6 +44,11 @@ class LeadershipReconcilingTest {
     void doesNotTransferLeadershipToSilentNode() {
         long silent = Reconciler.FOLLOWER_SILENT_NANOS_MAX + 1;
         assertThat(plan(member(COMMIT, silent))).isEmpty();
+    }
+
+    @Test
+    void doesNotTransferLeadershipToFullDisk() {
+        assertThat(plan(new FollowerProgress(COMMIT, 0, false, DiskPressure.FULL))).isEmpty();
     }
 
     @Test

@@ -1,7 +1,9 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.StateMachine;
@@ -42,6 +44,7 @@ final class FlushSchedule {
     private final StateMachine state;
     private final RatisConfig.Flush limits;
     private final RetainedEntries kept;
+    private final LocalDisk disk;
     private final LongConsumer onDurable;
     private final FatalHandler fatal;
     private final ReplicationMetrics metrics;
@@ -49,7 +52,7 @@ final class FlushSchedule {
 
     // Written in the replica's turns; the timer thread only reads.
     private volatile long entries;
-    private long bytes;
+    private volatile long bytes;
 
     /// The fraction of the limits that triggers the next flush: 1, except for the first flush.
     private volatile double share;
@@ -66,6 +69,7 @@ final class FlushSchedule {
             RatisConfig.Flush limits,
             double share,
             RatisConfig.Retention kept,
+            LocalDisk disk,
             LongConsumer onDurable,
             FatalHandler fatal,
             ReplicationMetrics metrics) {
@@ -74,6 +78,7 @@ final class FlushSchedule {
         this.limits = limits;
         this.share = share;
         this.kept = new RetainedEntries(kept);
+        this.disk = disk;
         this.onDurable = onDurable;
         this.fatal = fatal;
         this.metrics = metrics;
@@ -118,16 +123,22 @@ final class FlushSchedule {
         }
     }
 
-    /// Whether the flush interval has elapsed.
+    boolean isDiskTight() {
+        return disk.pressure().isAtLeast(DiskPressure.TIGHT);
+    }
+
+    /// Whether the flush interval has elapsed, or a flush would free log space that the disk needs.
     boolean isDue(long nowNanos) {
         return entries > 0
                 && !running
-                && nowNanos - startedNanos >= share * limits.interval().toNanos();
+                && disk.mayFlush()
+                && (nowNanos - startedNanos >= share * limits.interval().toNanos()
+                        || (bytes >= RetainedEntries.PIECE_BYTES && isDiskTight()));
     }
 
     /// Call within a turn.
     void start() {
-        if (running) {
+        if (running || !disk.mayFlush()) {
             return;
         }
         long begun = System.nanoTime();

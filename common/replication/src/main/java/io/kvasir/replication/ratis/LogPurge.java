@@ -20,6 +20,9 @@ final class LogPurge {
     private final BooleanSupplier closing;
     private final PurgeSteps steps = new PurgeSteps();
 
+    /// Confined to the timer thread.
+    private long trimmed;
+
     /// @param closing while true, nothing is purged and failures are expected
     LogPurge(GroupId group, FlushSchedule flush, FollowerTaps followers, BooleanSupplier closing) {
         this.group = group;
@@ -34,14 +37,22 @@ final class LogPurge {
     }
 
     private long purgeableIndex() {
-        return Math.min(flush.purgeableIndex(), followers.heldFrom(System.nanoTime()) - 1);
+        long retained = Math.max(flush.purgeableIndex(), trimmableIndex());
+        return Math.min(retained, followers.heldFrom(System.nanoTime()) - 1);
+    }
+
+    /// A tight disk retains only the entries that a follower lacks, and the one before them.
+    private long trimmableIndex() {
+        return flush.isDiskTight() ? Math.min(flush.durableIndex(), followers.replicated()) - 1 : 0;
     }
 
     /// Called by the timer thread.
     ///
     /// @param threads an executor that may block on the log's lock
     void next(RaftServer.Division replica, Executor threads) {
-        long allowed = steps.next();
+        boolean trims = trimmableIndex() > trimmed;
+        long allowed = trims ? purgeableIndex() : steps.next();
+        trimmed = Math.max(trimmed, allowed);
         if (allowed > 0) {
             threads.execute(() -> purge(replica, allowed));
         }

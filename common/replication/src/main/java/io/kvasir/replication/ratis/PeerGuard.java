@@ -1,8 +1,10 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.read.TermService;
 import io.kvasir.replication.ratis.transport.AppendService;
+import io.kvasir.replication.ratis.transport.DiskSignal;
 import io.kvasir.replication.ratis.transport.GroupGate;
 import io.kvasir.replication.ratis.transport.HeartbeatService;
 import io.kvasir.replication.ratis.transport.NonBlockingAppends;
@@ -57,6 +59,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final AppendService appends;
     private final TermService terms;
     private final VoteService votes;
+    private final LocalDisk disk;
 
     /// @param isOpening whether a group is still being opened. Ratis would accept a call to it, and
     ///   then fail to open the group
@@ -84,6 +87,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         this.appends = new AppendService(this::isNonBlocking, gate, server);
         this.terms = new TermService(this::isAdmitted, server);
         this.votes = new VoteService(server);
+        this.disk = config.disk();
     }
 
     @Override
@@ -137,13 +141,13 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         if (HeartbeatService.NAME.equals(service)
                 || AppendService.NAME.equals(service)
                 || TermService.NAME.equals(service)) {
-            return next.startCall(call, headers);
+            return next.startCall(new DiskSignal<>(call, disk), headers);
         }
         if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
             call.close(Status.PERMISSION_DENIED.withDescription("not served"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        ServerCall<Q, A> once = new ClosedOnce<>(call);
+        ServerCall<Q, A> once = new ClosedOnce<>(new DiskSignal<>(call, disk));
         Checked<Q, A> checked =
                 new Checked<>(once, votes.handler(call, next).startCall(once, headers));
         return runsOnNetworkThread(call) ? new Entries<>(checked) : checked;

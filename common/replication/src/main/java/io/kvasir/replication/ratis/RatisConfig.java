@@ -2,6 +2,7 @@ package io.kvasir.replication.ratis;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.ratis.transport.PeerTls;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
@@ -40,7 +41,8 @@ public record RatisConfig(
         int installsMax,
         Duration installPause,
         Duration appendWait,
-        Optional<PeerTls> tls)
+        Optional<PeerTls> tls,
+        LocalDisk disk)
         implements RatisConfigBuilder.With {
     public static final int ENTRY_BYTES_MAX = (1 << 20) - RatisSettings.ENTRY_OVERHEAD_BYTES;
 
@@ -119,7 +121,8 @@ public record RatisConfig(
                 2,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(10),
-                Optional.empty());
+                Optional.empty(),
+                LocalDisk.AMPLE);
     }
 
     /// Sets both at once, because each is validated against the other.

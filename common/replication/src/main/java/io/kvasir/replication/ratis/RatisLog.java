@@ -113,6 +113,7 @@ final class RatisLog implements ReplicatedLog {
                         config.flush(),
                         FlushSchedule.firstShare(group, config.self().node()),
                         config.kept(),
+                        config.disk(),
                         _ -> allowPurge(),
                         context.fatal(),
                         context.metrics());
@@ -235,6 +236,11 @@ final class RatisLog implements ReplicatedLog {
     @Override
     public ReplicaStatus status() {
         return view.status(running(), adapter.applied().index());
+    }
+
+    @Override
+    public boolean hasFullFollower() {
+        return followers.live().values().stream().anyMatch(FollowerTap::isFull);
     }
 
     @Override

@@ -109,7 +109,8 @@ final class ReplicaView {
                     new FollowerProgress(
                             Math.max(0, tap.matchIndex()),
                             now - tap.contactNanos(),
-                            joined.stream().map(Member::replica).noneMatch(id::equals)));
+                            joined.stream().map(Member::replica).noneMatch(id::equals),
+                            tap.disk()));
         }
         return progress;
     }

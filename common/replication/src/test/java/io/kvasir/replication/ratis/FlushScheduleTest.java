@@ -6,6 +6,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.Leadership;
+import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
@@ -80,6 +81,7 @@ class FlushScheduleTest {
                 EACH_HUNDRED,
                 share,
                 RatisConfig.Retention.DEFAULT,
+                LocalDisk.AMPLE,
                 flushed::add,
                 (message, cause) -> {
                     throw new AssertionError(message, cause);

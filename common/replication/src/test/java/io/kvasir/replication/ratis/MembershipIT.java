@@ -50,7 +50,8 @@ final class MembershipIT {
                 config.installsMax(),
                 config.installPause(),
                 wait,
-                config.tls());
+                config.tls(),
+                config.disk());
     }
 
     private static List<String> write(TestCluster cluster, String prefix, int count) {

@@ -210,6 +210,8 @@ public final class MergePlanner {
                 return "node " + leader + " is merging other partitions";
             }
         }
-        return null;
+        return left.replicas().stream().allMatch(each -> overview.hasDiskFor(each.node(), right))
+                ? null
+                : "a replica's disk has no space for the neighbour's data";
     }
 }

@@ -17,17 +17,14 @@ public sealed interface TransactionStep extends Command {
         return false;
     }
 
+    default List<Action> actions() {
+        return List.of();
+    }
+
     /// All actions come from one caller, so the first decides.
     @Override
     default boolean withExpired() {
-        List<Action> actions =
-                switch (this) {
-                    case Execute execute -> execute.actions();
-                    case Prepare prepare -> prepare.actions();
-                    case Commit commit -> commit.actions();
-                    default -> List.of();
-                };
-        return !actions.isEmpty() && actions.getFirst().command().withExpired();
+        return !actions().isEmpty() && actions().getFirst().command().withExpired();
     }
 
     /// A single-partition transaction, which checks all conditions and applies all changes in one

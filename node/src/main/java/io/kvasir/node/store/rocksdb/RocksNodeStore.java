@@ -1,11 +1,13 @@
 package io.kvasir.node.store.rocksdb;
 
+import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
+import io.kvasir.runtime.http.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +52,7 @@ public final class RocksNodeStore implements NodeStore {
     private static final long RATE_UPDATE_SECONDS = 1;
 
     private final Path directory;
+    private final DiskSpace disk;
     private final RocksOptions options;
     private final AccessOptions access;
     private final CorruptSstLog corruptSsts;
@@ -62,6 +65,7 @@ public final class RocksNodeStore implements NodeStore {
     private final List<Generation> retired = new ArrayList<>();
     private final ReentrantReadWriteLock lifecycleLock = new ReentrantReadWriteLock();
     private final AtomicLong staged = new AtomicLong();
+    volatile boolean reclaiming;
     private boolean closed;
     private final ExecutorService flushes =
             Executors.newFixedThreadPool(
@@ -77,13 +81,19 @@ public final class RocksNodeStore implements NodeStore {
     /// @param flushOnClose if false, unflushed data is recovered from the Raft log
     public record Config(long cacheBytes, long writeBufferBytes, boolean flushOnClose) {}
 
-    private RocksNodeStore(Path directory, Config config) throws RocksDBException, IOException {
+    private RocksNodeStore(Path directory, Config config, DiskSpace disk)
+            throws RocksDBException, IOException {
         this.directory = directory;
+        this.disk = disk;
+        Files.createDirectories(directory);
         this.options =
                 new RocksOptions(
-                        config.cacheBytes(), config.writeBufferBytes(), config.flushOnClose());
+                        config.cacheBytes(),
+                        config.writeBufferBytes(),
+                        config.flushOnClose(),
+                        DiskReserve.of(disk.totalBytes()));
+        limitCompactions();
         this.access = new AccessOptions();
-        Files.createDirectories(directory);
         this.corruptSsts = new CorruptSstLog(directory.resolve("damaged-tables"), database());
         deleteTree(staging());
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
@@ -114,7 +124,18 @@ public final class RocksNodeStore implements NodeStore {
         compactionShare = share;
     }
 
+    /// A compaction that filled the disk would stop the node. RocksDB predicts its output by its
+    /// inputs, which would block that of a large deleted range, so the limit applies only within
+    /// the reserve, and there the [Reclaimer] may use the upper half.
+    void limitCompactions() {
+        long free = disk.freeBytes();
+        long reserve = DiskReserve.of(disk.totalBytes()).bytes();
+        options.limitCompactions(
+                free < (reclaiming ? reserve / 2 : reserve) ? free * 3 / 4 : 1L << 50);
+    }
+
     private void updateRateLimit() {
+        limitCompactions();
         try {
             options.rateLimiter.adapt(
                     database.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"),
@@ -153,8 +174,12 @@ public final class RocksNodeStore implements NodeStore {
     /// @throws StoreException if the directory cannot be opened, for example because another
     ///   process has locked it
     public static RocksNodeStore open(Path directory, Config config) {
+        return open(directory, config, new DiskSpace(directory));
+    }
+
+    public static RocksNodeStore open(Path directory, Config config, DiskSpace disk) {
         try {
-            return new RocksNodeStore(directory, config);
+            return new RocksNodeStore(directory, config, disk);
         } catch (RocksDBException | IOException e) {
             throw new StoreException("cannot open the store in " + directory + ": " + e, e);
         }
@@ -364,6 +389,8 @@ public final class RocksNodeStore implements NodeStore {
         return new RocksStagedSnapshot(
                 staging().resolve(store.partition() + "." + staged.incrementAndGet()),
                 tables,
+                disk,
+                store.storedBytes(),
                 files -> swap(store, files));
     }
 
@@ -392,6 +419,10 @@ public final class RocksNodeStore implements NodeStore {
         } finally {
             lifecycleLock.readLock().unlock();
         }
+    }
+
+    Collection<RocksPartitionStore> stores() {
+        return stores.values();
     }
 
     RocksDB rocks() {

@@ -1,6 +1,7 @@
 package io.kvasir.node.store.rocksdb;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.node.store.StoreException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -74,6 +75,7 @@ final class RocksOptions implements AutoCloseable {
     /// entries. Fewer do not justify rewriting the files below it.
     static final int TOMBSTONES_FOR_COMPACTION = 32_768;
 
+    private static final long SPACE_BYTES_MAX = 1L << 60;
     private static final int INFO_LOGS_KEPT = 3;
     private static final long INFO_LOG_BYTES_MAX = 8L << 20;
 
@@ -89,18 +91,23 @@ final class RocksOptions implements AutoCloseable {
     final DBOptions database;
     final ColumnFamilyOptions columnFamily;
     final BackgroundRateLimiter rateLimiter = new BackgroundRateLimiter();
+    private final SstFileManager files = deletingSlowly();
     private final List<RocksObject> owned;
 
     /// @param cacheBytes the block cache size; write buffers are charged to it
     /// @param writeBufferBytes the total for the memtables of all partitions
     /// @param flushOnClose whether a clean shutdown flushes the memtables
-    RocksOptions(long cacheBytes, long writeBufferBytes, boolean flushOnClose) {
+    /// @param reserve bounds the sizes of files and compactions, which must fit into it
+    RocksOptions(
+            long cacheBytes, long writeBufferBytes, boolean flushOnClose, DiskReserve reserve) {
+        long sstBytes =
+                reserve.bytes() == 0 ? SST_BYTES : Math.min(reserve.bytes() / 16, SST_BYTES);
+        long memtableBytes = Math.min(MEMTABLE_BYTES_MAX, writeBufferBytes / 2);
         cache = new LRUCache(cacheBytes, CACHE_SHARD_BITS, false, CACHE_SHARE_FOR_INDEXES);
         statistics = new Statistics();
         statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
         WriteBufferManager writeBuffers = new WriteBufferManager(writeBufferBytes, cache);
         BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY, false);
-        SstFileManager files = deletingSlowly();
         CompressionOptions zstd = new CompressionOptions().setEnabled(true).setLevel(ZSTD_LEVEL);
         database =
                 new DBOptions()
@@ -115,6 +122,7 @@ final class RocksOptions implements AutoCloseable {
                         .setStrictBytesPerSync(true)
                         .setRateLimiter(rateLimiter.limiter())
                         .setSstFileManager(files)
+                        .setManifestPreallocationSize(0)
                         // Otherwise the last reader of obsolete files or memtables frees them, and
                         // that may be a thread that others wait for.
                         .setAvoidUnnecessaryBlockingIO(true)
@@ -129,11 +137,13 @@ final class RocksOptions implements AutoCloseable {
                         // 25% less disk space than LZ4, for a third more compaction CPU.
                         .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
                         .setBottommostCompressionOptions(zstd)
-                        .setWriteBufferSize(Math.min(MEMTABLE_BYTES_MAX, writeBufferBytes / 2))
+                        .setWriteBufferSize(Math.min(memtableBytes, sstBytes))
                         .setArenaBlockSize(MEMTABLE_BYTES_MIN)
                         .setMaxWriteBufferNumber(MEMTABLES_MAX)
                         .setLevelCompactionDynamicLevelBytes(true)
-                        .setTargetFileSizeBase(SST_BYTES);
+                        .setMaxBytesForLevelBase(4 * sstBytes)
+                        .setMaxCompactionBytes(Math.max(4 * sstBytes, reserve.bytes() / 4))
+                        .setTargetFileSizeBase(sstBytes);
         owned =
                 List.of(
                         columnFamily,
@@ -144,6 +154,13 @@ final class RocksOptions implements AutoCloseable {
                         bloom,
                         statistics,
                         cache);
+    }
+
+    /// Postpones compactions while their inputs together exceed a size. RocksDB also fails flushes
+    /// at its space limit, so that limit is out of reach, and only the buffer below it varies.
+    void limitCompactions(long bytes) {
+        files.setMaxAllowedSpaceUsage(SPACE_BYTES_MAX);
+        files.setCompactionBufferSize(SPACE_BYTES_MAX - files.getTotalSize() - bytes);
     }
 
     /// Half of the process's limit, so that reads of a large store need not reopen files.

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.ExportImportFilesMetaData;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
@@ -49,6 +51,9 @@ final class RocksPartitionStore implements PartitionStore {
     private final CopyTarget copies;
     private final AccessOptions access;
     private volatile @Nullable Generation current;
+
+    /// A measure of the deletions since the last `compact`. Those of earlier runs are unknown.
+    final AtomicLong deletions = new AtomicLong(1);
 
     /// A factory of staging areas for incoming snapshots.
     interface CopyTarget {
@@ -239,6 +244,9 @@ final class RocksPartitionStore implements PartitionStore {
             }
             generation.gaps().beginWrite(mutations);
             database.write(access.withoutLog(), batch);
+            if (batch.hasDelete() || batch.hasDeleteRange()) {
+                deletions.addAndGet(batch.hasDeleteRange() ? Integer.MAX_VALUE : batch.count());
+            }
         } catch (RocksDBException e) {
             throw failure("write", e);
         } finally {
@@ -337,6 +345,23 @@ final class RocksPartitionStore implements PartitionStore {
             generation.gaps().invalidate(range);
         } catch (RocksDBException e) {
             throw failure("reclaim space of", e);
+        } finally {
+            generation.release();
+        }
+    }
+
+    /// Flushes the store and merges its levels, which drops the deleted records.
+    ///
+    /// @return false, with no effect, if level 0 has too many files
+    boolean compact(CompactRangeOptions options, int level0FilesMax) throws RocksDBException {
+        Generation generation = acquire();
+        try {
+            String files = database.getProperty(generation.handle(), "rocksdb.num-files-at-level0");
+            if (Integer.parseInt(files) > level0FilesMax) {
+                return false;
+            }
+            database.compactRange(generation.handle(), null, null, options);
+            return true;
         } finally {
             generation.release();
         }

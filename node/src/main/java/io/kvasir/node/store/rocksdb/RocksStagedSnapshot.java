@@ -1,10 +1,11 @@
 package io.kvasir.node.store.rocksdb;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreException;
+import io.kvasir.runtime.http.DiskSpace;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,16 +19,12 @@ import org.rocksdb.SstFileWriter;
 
 /// A `StagedSnapshot` that writes SST files, which `commit` ingests into a new column family.
 final class RocksStagedSnapshot implements StagedSnapshot {
-    private static final long FILE_BYTES_MAX = 64L << 20;
-
-    /// Snapshots leave this share of the disk free, but at most `DISK_FREE_BYTES`.
-    private static final double DISK_FREE_MIN = 0.02;
-
-    private static final long DISK_FREE_BYTES = 1L << 30;
-
     private final Path directory;
     private final Consumer<List<String>> ingest;
     private final Options options;
+    private final DiskSpace disk;
+    private final long replacedBytes;
+    private final long fileBytesMax;
     private final EnvOptions environment = new EnvOptions();
     private final List<String> files = new ArrayList<>();
     private @Nullable SstFileWriter writer;
@@ -35,9 +32,18 @@ final class RocksStagedSnapshot implements StagedSnapshot {
 
     /// @param options is closed together with this object
     /// @param ingest durably makes the files the partition's contents
-    RocksStagedSnapshot(Path directory, Options options, Consumer<List<String>> ingest) {
+    /// @param replacedBytes the size of the store that the snapshot replaces
+    RocksStagedSnapshot(
+            Path directory,
+            Options options,
+            DiskSpace disk,
+            long replacedBytes,
+            Consumer<List<String>> ingest) {
         this.directory = directory;
         this.options = options;
+        this.disk = disk;
+        this.replacedBytes = replacedBytes;
+        this.fileBytesMax = options.targetFileSizeBase();
         this.ingest = ingest;
         try {
             RocksNodeStore.deleteTree(directory);
@@ -53,7 +59,7 @@ final class RocksStagedSnapshot implements StagedSnapshot {
             SstFileWriter file = writer == null ? nextFile() : writer;
             file.put(key.array(), value.array());
             fileBytes += key.length() + value.length();
-            if (fileBytes >= FILE_BYTES_MAX) {
+            if (fileBytes >= fileBytesMax) {
                 finishFile();
             }
         } catch (RocksDBException e) {
@@ -72,12 +78,11 @@ final class RocksStagedSnapshot implements StagedSnapshot {
         return next;
     }
 
-    /// A snapshot that filled the disk would stop every replica on it.
+    /// A snapshot may borrow from the disk's reserve only what dropping the old store gives back.
     private void requireFreeSpace() throws IOException {
-        FileStore disk = Files.getFileStore(directory);
-        long free = disk.getUsableSpace();
-        long reserve = Math.min(DISK_FREE_BYTES, (long) (disk.getTotalSpace() * DISK_FREE_MIN));
-        long needed = FILE_BYTES_MAX + reserve;
+        long free = disk.freeBytes();
+        long reserve = DiskReserve.of(disk.totalBytes()).bytes();
+        long needed = fileBytesMax + Math.max(reserve / 4, reserve - replacedBytes);
         if (free < needed) {
             throw new IOException(
                     "a snapshot needs %,d free bytes on the disk of %s, which has %,d"

@@ -1,5 +1,7 @@
 package io.kvasir.replication.ratis.leader;
 
+import io.kvasir.model.cluster.DiskPressure;
+import io.kvasir.replication.ratis.transport.DiskSignal;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,6 +59,7 @@ public final class FollowerTap implements LeaderState {
     private volatile long confirmedRound = -1;
     private volatile long contactNanos;
     private volatile boolean heartbeatPending;
+    private volatile DiskPressure disk = DiskPressure.NONE;
     private volatile long installFirst = Long.MAX_VALUE;
     private volatile long installBeganNanos;
     private volatile long installsNanos;
@@ -126,6 +129,14 @@ public final class FollowerTap implements LeaderState {
         contactNanos = System.nanoTime();
     }
 
+    public DiskPressure disk() {
+        return disk;
+    }
+
+    public boolean isFull() {
+        return disk.isAtLeast(DiskPressure.FULL);
+    }
+
     public long matchIndex() {
         return follower.getMatchIndex();
     }
@@ -186,10 +197,11 @@ public final class FollowerTap implements LeaderState {
         return leadership.newAppendEntriesRequestProto(follower, List.of(), last, HEARTBEAT_CALL);
     }
 
-    void heartbeatTaken(long followerCommit) {
+    void heartbeatTaken(AppendEntriesReplyProto reply) {
+        disk = DiskSignal.of(reply);
         heartbeatPending = false;
         contactNanos = System.nanoTime();
-        onFollowerCommitIndex(follower, followerCommit);
+        onFollowerCommitIndex(follower, reply.getFollowerCommit());
     }
 
     @Override
@@ -213,6 +225,7 @@ public final class FollowerTap implements LeaderState {
 
     @Override
     public void onAppendEntriesReply(LogAppender from, AppendEntriesReplyProto reply) {
+        disk = DiskSignal.of(reply);
         leadership.onAppendEntriesReply(from, reply);
         AppendResult result = reply.getResult();
         // INCONSISTENCY concerns only the log: the follower accepts this leader and term.

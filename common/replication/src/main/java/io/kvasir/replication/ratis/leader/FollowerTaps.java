@@ -128,6 +128,17 @@ public final class FollowerTaps {
         return delay != Long.MAX_VALUE && faster > 0 && 2 * faster >= all.size();
     }
 
+    /// Whether the responsive followers with free disk space form a majority with the leader.
+    boolean haveSpaceForMajority(long contactNanosMin) {
+        Map<RaftPeerId, FollowerTap> all = live;
+        return 2
+                        * all.values().stream()
+                                .filter(tap ->
+                                        tap.contactNanos() - contactNanosMin > 0 && !tap.isFull())
+                                .count()
+                >= all.size();
+    }
+
     /// The first index that the log must retain.
     public long heldFrom(long nowNanos) {
         long first = Long.MAX_VALUE;

@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis.leader;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.LogReader;
 import io.kvasir.replication.ratis.transport.AppendPacer;
@@ -317,7 +318,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         TermIndex previous = getPrevious(next);
         int remainingBytes = (int) Math.min(REQUEST_BYTES, open.freeBytes());
         List<LogEntryProto> entries =
-                remainingBytes > 0 && isKnownBefore(next, previous)
+                remainingBytes > 0 && isKnownBefore(next, previous) && !lacksSpace(next)
                         ? source.from(next, remainingBytes)
                         : List.of();
         if (entries.isEmpty() && !due) {
@@ -334,6 +335,15 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         follower.updateLastRpcSendTime(entries.isEmpty());
         open.send(request, call, next);
         return true;
+    }
+
+    /// A follower that is low on disk space gets entries only if they need it to commit, when the
+    /// leader admits no new data, and if it has little to catch up on.
+    private boolean lacksSpace(long next) {
+        return tap.disk().isAtLeast(DiskPressure.LOW)
+                && (taps.haveSpaceForMajority(System.nanoTime() - SILENT_NANOS)
+                        || CachedEntries.exceed(
+                                getRaftLog(), next, commitIndex(), 4L * REQUEST_BYTES));
     }
 
     private boolean isKnownBefore(long next, @Nullable TermIndex previous) {
@@ -466,7 +476,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     public void onHeartbeatResponse(AppendEntriesReplyProto reply) {
         getFollower().updateLastRpcResponseTime();
         switch (reply.getResult()) {
-            case SUCCESS -> tap.heartbeatTaken(reply.getFollowerCommit());
+            case SUCCESS -> tap.heartbeatTaken(reply);
             case NOT_LEADER -> defer(() -> onFollowerTerm(reply.getTerm()));
             // Let the stream, which is ordered, diagnose the problem.
             default -> triggerHeartbeat();

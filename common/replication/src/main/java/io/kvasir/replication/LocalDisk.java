@@ -1,0 +1,15 @@
+package io.kvasir.replication;
+
+import io.kvasir.model.cluster.DiskPressure;
+
+/// The state of the disk that holds a server's logs and state machines. No method blocks.
+public interface LocalDisk {
+    LocalDisk AMPLE = () -> DiskPressure.NONE;
+
+    DiskPressure pressure();
+
+    /// Whether the unflushed state fits on the disk.
+    default boolean mayFlush() {
+        return true;
+    }
+}

@@ -1,0 +1,121 @@
+package io.kvasir.node.app;
+
+import io.kvasir.model.cluster.DiskPressure;
+import io.kvasir.model.cluster.DiskReserve;
+import io.kvasir.node.assignment.Reconciler;
+import io.kvasir.node.replica.Replica;
+import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.store.rocksdb.Reclaimer;
+import io.kvasir.replication.LocalDisk;
+import io.kvasir.replication.ReplicaStatus;
+import io.kvasir.runtime.http.DiskSpace;
+import io.kvasir.runtime.lifecycle.Closing;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The monitor of a node's disk pressure. Under pressure it frees space and gives up leaderships.
+final class DiskMonitor implements LocalDisk {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
+    private static final Duration SAMPLES = Duration.ofMillis(100);
+    private static final Duration ACTIONS = Duration.ofSeconds(1);
+
+    private final DiskSpace disk;
+    private final Ballast ballast;
+    private volatile DiskReserve reserve;
+    private volatile DiskPressure pressure = DiskPressure.NONE;
+    private volatile boolean mayFlush;
+    private DiskPressure sampled = DiskPressure.NONE;
+
+    /// On a full disk, releases half of the ballast so that the node can start.
+    DiskMonitor(DiskSpace disk, Path directory) {
+        this.disk = disk;
+        ballast = new Ballast(directory);
+        reserve = DiskReserve.of(disk.totalBytes());
+        if (disk.freeBytes() < reserve.ballastBytes() * 3 / 8) {
+            ballast.resize(ballast.bytes() - reserve.ballastBytes() / 2);
+        }
+        mayFlush = !measure().isAtLeast(DiskPressure.LOW);
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    void bind(MeterRegistry registry) {
+        Gauge.builder("kvasir.disk.pressure", () -> pressure.ordinal())
+                .description("Shortage of disk space, 0 to 4; from 2 the reserve is in use")
+                .register(registry);
+    }
+
+    void start(NodeThreads threads, Closing parts, Replicas replicas, Reclaimer reclaimer) {
+        var loop = threads.loop("disk-");
+        threads.every(loop, SAMPLES, () -> sample(reclaimer));
+        threads.every(loop, ACTIONS, () -> replicas.all().forEach(this::handOver));
+        threads.every(
+                threads.loop("reclaim-"),
+                ACTIONS,
+                () -> {
+                    if (pressure != DiskPressure.NONE && mayFlush) {
+                        reclaimer.compactNext();
+                    }
+                });
+        parts.add(reclaimer);
+    }
+
+    /// Under pressure every call measures, because a burst between samples could fill the disk.
+    @Override
+    public DiskPressure pressure() {
+        return pressure == DiskPressure.NONE ? DiskPressure.NONE : measure();
+    }
+
+    @Override
+    public boolean mayFlush() {
+        return mayFlush;
+    }
+
+    private DiskPressure measure() {
+        DiskPressure now = reserve.pressure(disk.freeBytes(), pressure);
+        pressure = now;
+        return now;
+    }
+
+    private void sample(Reclaimer reclaimer) {
+        reserve = DiskReserve.of(disk.totalBytes());
+        DiskPressure now = measure();
+        long free = disk.freeBytes();
+        mayFlush = !now.isAtLeast(DiskPressure.LOW) || reclaimer.unflushedBytes() < free / 2;
+        if (now.isAtLeast(DiskPressure.FULL) != sampled.isAtLeast(DiskPressure.FULL)) {
+            LOG.warn(
+                    "the disk is {}: {} bytes are free, and the reserve is {}",
+                    now.isAtLeast(DiskPressure.FULL) ? "nearly full" : "no longer full",
+                    free,
+                    reserve.bytes());
+        }
+        if (now == DiskPressure.EXHAUSTED && sampled == now) {
+            // By the second sample, the program that filled the disk has probably failed. The other
+            // half is for the next start.
+            ballast.resize(Math.min(ballast.bytes(), reserve.ballastBytes() / 2));
+        } else if (free > reserve.resumeBytes() + reserve.ballastBytes()) {
+            ballast.resize(reserve.ballastBytes());
+        }
+        sampled = now;
+    }
+
+    /// Transfers a leadership if the followers with more free space are a majority.
+    private void handOver(Replica replica) {
+        DiskPressure own = pressure;
+        if (own.isAtLeast(DiskPressure.FULL) && replica.leadership().ready()) {
+            ReplicaStatus status = replica.status();
+            var better =
+                    status.followers().keySet().stream()
+                            .filter(each -> !status.disk(each).isAtLeast(own))
+                            .filter(each -> Reconciler.isCaughtUp(each, status))
+                            .toList();
+            if (2 * better.size() > status.members().size()) {
+                int spread = Math.floorMod(replica.partition().value(), better.size());
+                var _ = replica.log().transferLeadership(better.get(spread));
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.kvasir.node.store.rocksdb;
+
+import io.kvasir.node.store.StoreClosedException;
+import io.kvasir.node.store.StoreException;
+import java.util.Comparator;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Manual compactions that free the space of deleted data. RocksDB by itself compacts only as new
+/// data arrives, and a full disk accepts none.
+public final class Reclaimer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
+
+    /// Each attempt flushes a file to level 0, and RocksDB stalls writes if there are 20.
+    private static final int LEVEL_0_FILES_MAX = 12;
+
+    private final RocksNodeStore stores;
+    private final CompactRangeOptions options = new CompactRangeOptions().setAllowWriteStall(true);
+
+    public Reclaimer(RocksNodeStore stores) {
+        this.stores = stores;
+        // Allocates the flag, which a running compaction could not be given later.
+        options.setCanceled(false);
+    }
+
+    public long unflushedBytes() {
+        try {
+            return stores.rocks().getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
+        } catch (RocksDBException e) {
+            throw new StoreException("cannot read the size of the write buffers", e);
+        }
+    }
+
+    /// Compacts the partition with the most deletions since its last turn, if there is one. Blocks.
+    public synchronized void compactNext() {
+        stores.stores().stream()
+                .max(Comparator.comparingLong(store -> store.deletions.get()))
+                .filter(store -> options.isOwningHandle() && store.deletions.getAndSet(0) > 0)
+                .filter(store -> !isCompacted(store))
+                .ifPresent(store -> store.deletions.incrementAndGet());
+    }
+
+    private boolean isCompacted(RocksPartitionStore store) {
+        try {
+            stores.reclaiming = true;
+            stores.limitCompactions();
+            return store.compact(options, LEVEL_0_FILES_MAX);
+        } catch (RocksDBException | StoreClosedException | IllegalArgumentException e) {
+            // RocksJava throws the last for a compaction that does not fit on the disk.
+            LOG.debug("partition {} was not compacted", store.partition(), e);
+            return false;
+        } finally {
+            stores.reclaiming = false;
+        }
+    }
+
+    /// Cancels the running compaction, and waits for it.
+    @Override
+    public void close() {
+        options.setCanceled(true);
+        synchronized (this) {
+            options.close();
+        }
+    }
+}
