@@ -5,6 +5,7 @@ import io.kvasir.chaos.cluster.CpuQuota;
 import io.kvasir.chaos.cluster.FakeClock;
 import io.kvasir.chaos.cluster.LoopDisks;
 import io.kvasir.launcher.ServerProcess;
+import io.kvasir.runtime.lifecycle.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,10 @@ final class MachineFaults {
     private static final Duration WRITE_BACK_MAX = Duration.ofSeconds(2);
     private static final long SERVICE_NANOS_MAX = 60_000_000_000L;
     private static final long SERVICE_PAUSE_MILLIS = 200;
+    private static final Duration FULL_RUNS = Duration.ofSeconds(3);
+    private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(60);
+    private static final String DISK_PRESSURE = "kvasir_disk_pressure";
+    private static final int REJECTING = 2;
     private static final int CPU_PERCENT = 10;
     private static final int SLOW_WRITES_PER_SECOND = 10;
 
@@ -120,10 +125,32 @@ final class MachineFaults {
                 lasts(),
                 () -> "after " + (disks.fill(node) >> 20) + " MiB more",
                 () -> {
-                    String ended = node.isRunning() ? "" : "the node had exited by itself";
-                    disks.free(node);
-                    return Fault.details(ProcessFaults.started(List.of(node)), ended);
+                    String restart;
+                    try {
+                        restart = restartedWhileFull(node);
+                    } finally {
+                        disks.free(node);
+                    }
+                    node.awaitReplicas(RESUME_TIMEOUT);
+                    if (!Polling.until(
+                            () -> node.metric(DISK_PRESSURE) < REJECTING,
+                            Duration.ofMillis(SERVICE_PAUSE_MILLIS),
+                            RESUME_TIMEOUT)) {
+                        throw new IllegalStateException(node.name() + " still rejects writes");
+                    }
+                    return restart;
                 });
+    }
+
+    /// The write that met the full disk may have ended the process, but nothing may end the next.
+    private static String restartedWhileFull(ServerProcess node) {
+        node.kill();
+        String exited = ProcessFaults.started(List.of(node));
+        if (node.awaitEnd(FULL_RUNS) || node.metric(DISK_PRESSURE) < REJECTING) {
+            throw new IllegalStateException(
+                    node.name() + " does not cope with its full disk: " + node.logTail());
+        }
+        return Fault.details(exited, "started on the full disk");
     }
 
     Fault slow(LoopDisks disks) {
