@@ -26,6 +26,7 @@ import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
 import io.kvasir.proto.v1.RecoverPartitionsRequest;
 import io.kvasir.proto.v1.RecoverPartitionsResponse;
+import io.kvasir.proto.v1.ScrubPartitionsRequest;
 import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.SplitPartitionRequest;
 import io.kvasir.proto.v1.TablesGrpc;
@@ -168,6 +169,12 @@ public final class ClusterAdmin {
         return calls.call(
                 MaintenanceGrpc.getSetLeaderZoneMethod(),
                 SetLeaderZoneRequest.newBuilder().setZone(zone).build());
+    }
+
+    /// Requests scrubs of the partitions, or of all if none is given, and returns their ids.
+    public List<Long> scrub(List<Long> partitions) {
+        var request = ScrubPartitionsRequest.newBuilder().addAllPartitions(partitions).build();
+        return calls.call(MaintenanceGrpc.getScrubPartitionsMethod(), request).getPartitionsList();
     }
 
     /// Previews or performs the recovery of control planes that have lost their state.

@@ -1,6 +1,7 @@
 package io.kvasir.chaos.run;
 
 import io.kvasir.certificates.CertificateAuthority;
+import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Network;
 import io.kvasir.chaos.cluster.TraceCollector;
@@ -10,6 +11,7 @@ import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.client.transport.Credentials;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.proto.tls.TlsFiles;
+import io.kvasir.proto.v1.Scrub;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,6 +37,7 @@ final class AllFeatures implements AutoCloseable {
                     "encrypted backups",
                     "consumer groups",
                     "queue-like tables",
+                    "frequent scrubs",
                     "cache eviction");
 
     private static final int SECRET_BYTES = 32;
@@ -84,6 +87,7 @@ final class AllFeatures implements AutoCloseable {
                                 .map(Network::clientsAddress)
                                 .orElse("127.0.0.1"));
         cluster.nodes().forEach(node -> node.change("tracing-endpoint", traces.url()));
+        cluster.nodes().forEach(node -> node.change("scrub-period", "15s"));
         shrinkCaches(cluster.nodes().getFirst());
         for (ServerProcess controlPlane : cluster.controlPlanes()) {
             controlPlane.change("users", users);
@@ -149,7 +153,13 @@ final class AllFeatures implements AutoCloseable {
     }
 
     /// Crashes lose spans and audit lines, so neither is checked for completeness.
-    void check(Recorder recorder) throws IOException {
+    void check(Recorder recorder, ClusterWatch watch) throws IOException {
+        long scrubbed =
+                watch.last().stream()
+                        .flatMap(status -> status.getPartitionsList().stream())
+                        .filter(each -> each.getScrub().getResult() == Scrub.Result.CONSISTENT)
+                        .count();
+        recorder.compared("scrubs", scrubbed, List.of());
         recorder.compared("traces", traces.commits(), List.of());
         Set<String> missing = new TreeSet<>(List.of("administration", "denial", "write", "read"));
         for (ServerProcess router : cluster.routers()) {

@@ -265,7 +265,7 @@ public final class VerifyRun {
                 upgrade.get().letEarlierClientsWork();
             }
             if (features.isPresent()) {
-                features.get().check(recorder);
+                features.get().check(recorder, watch);
             }
             log.accept("final reads finished; running the checkers");
             Checkers.Evidence evidence = evidence(read, replicas, lacks);

@@ -8,6 +8,8 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.Operation;
+import io.kvasir.runtime.json.Json;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +22,8 @@ import picocli.CommandLine.Parameters;
 /// leadership.
 @Command(
         name = "partition",
-        description = "Split, merge, move or recover a partition, or transfer its leadership.",
+        description =
+                "Split, merge, move, scrub or recover a partition, or transfer its leadership.",
         subcommands = RecoverPartitionCommand.class,
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
@@ -105,6 +108,24 @@ public final class PartitionCommand {
             @Parameters(paramLabel = "ID") String partition,
             @Option(names = "--to", required = true, paramLabel = "NODE") String to) {
         return command(connection, output, admin -> admin.transferLeader(id(partition), to));
+    }
+
+    @Command(
+            name = "scrub",
+            description = "Start to verify the replicas' files and to compare their data.",
+            mixinStandardHelpOptions = true)
+    void scrub(
+            @Mixin Connection connection,
+            @Mixin Output output,
+            @Parameters(arity = "0..1", paramLabel = "ID", description = "Default: all partitions.")
+                    @Nullable String partition) {
+        List<Long> wanted = partition == null ? List.of() : List.of(id(partition));
+        try (KvasirClient client = connection.open()) {
+            List<String> ids = client.admin().scrub(wanted).stream().map(id -> "p" + id).toList();
+            String text = "requested for " + String.join(" ", ids) + "; see `kvasir partitions`";
+            screen.out()
+                    .println(output.isJson() ? Json.object().put("partitions", ids).text() : text);
+        }
     }
 
     private int command(

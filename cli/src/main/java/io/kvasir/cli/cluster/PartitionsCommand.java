@@ -11,7 +11,9 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.PartitionStatus;
+import io.kvasir.proto.v1.Scrub;
 import io.kvasir.runtime.json.Json;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -106,6 +108,7 @@ public final class PartitionsCommand implements Callable<Integer> {
                                 "writes",
                                 "leader",
                                 "replicas",
+                                "last scrub",
                                 "why not"));
         for (PartitionStatus each : shown) {
             var partition = each.getPartition();
@@ -124,6 +127,7 @@ public final class PartitionsCommand implements Callable<Integer> {
                                     partition.getReplicasList().stream()
                                             .map(PartitionsCommand::node)
                                             .toList()),
+                            text(each.getScrub()),
                             String.join("; ", each.getWhyNotList())));
         }
         screen.out().print(table.rendered(screen.columns()));
@@ -141,7 +145,31 @@ public final class PartitionsCommand implements Callable<Integer> {
                 .put("writeUnits", status.getWriteUnits())
                 .put("leader", partition.getLeader())
                 .put("replicas", partition.getReplicasList())
-                .put("whyNot", status.getWhyNotList());
+                .put("whyNot", status.getWhyNotList())
+                .putIf(status.hasScrub(), "scrub", json(status.getScrub()));
+    }
+
+    private static Json json(Scrub scrub) {
+        return Json.object()
+                .put("result", result(scrub))
+                .putIf(scrub.getFinishedMs() != 0, "finished", finished(scrub))
+                .put("suspects", scrub.getSuspectsList())
+                .put("pending", scrub.getPending());
+    }
+
+    private static String text(Scrub scrub) {
+        return result(scrub)
+                + (scrub.getSuspectsCount() == 0 ? "" : " " + scrub.getSuspectsList())
+                + (scrub.getFinishedMs() == 0 ? "" : " " + finished(scrub))
+                + (scrub.getPending() ? ", pending" : "");
+    }
+
+    private static String result(Scrub scrub) {
+        return scrub.getFinishedMs() == 0 ? "NONE" : scrub.getResult().name();
+    }
+
+    private static String finished(Scrub scrub) {
+        return Instant.ofEpochSecond(scrub.getFinishedMs() / 1000).toString();
     }
 
     private static double load(PartitionStatus status) {

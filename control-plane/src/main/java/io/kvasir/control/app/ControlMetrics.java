@@ -141,7 +141,7 @@ final class ControlMetrics {
                 ? ClusterHealth.of(
                                         cluster.snapshot(),
                                         reconciler.limits(),
-                                        servers.routerProblems())
+                                        servers.reportedProblems())
                                 .getVerdictValue()
                         - HealthReport.Verdict.HEALTHY_VALUE
                 : Double.NaN;

@@ -324,7 +324,7 @@ public final class ControlPlane implements AutoCloseable {
                                 ClusterHealth.of(
                                                 parts.cluster().snapshot(),
                                                 reconciler.limits(),
-                                                parts.servers().routerProblems())
+                                                parts.servers().reportedProblems())
                                         .toBuilder()
                                         .addAllServers(parts.servers().list())
                                         .build(),

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 /// are stale.
 public final class LiveCluster {
     private final ConsumedUnits consumed = new ConsumedUnits();
+    private final Scrubs scrubs = new Scrubs();
     private final Supplier<ClusterState> state;
     private final Duration silenceMax;
     private final LongSupplier nanoClock;
@@ -82,5 +83,9 @@ public final class LiveCluster {
 
     public ConsumedUnits consumed() {
         return consumed;
+    }
+
+    public Scrubs scrubs() {
+        return scrubs;
     }
 }

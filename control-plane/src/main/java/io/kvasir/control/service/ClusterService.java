@@ -256,6 +256,7 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
                         .setWriteUnits(report.get().load().writeUnits());
             }
         }
+        wire.setScrub(cluster.scrubs().status(entry.id().value()));
         return wire.addAllWhyNot(operators.whyNot(entry)).build();
     }
 

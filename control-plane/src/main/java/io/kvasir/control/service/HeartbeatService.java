@@ -89,6 +89,12 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
                                     underReplicated.getAsInt())
                             .toBuilder()
                             .setCluster(clusterToJoin(snapshot.state(), request))
+                            .putAllScrubs(
+                                    cluster.scrubs()
+                                            .exchange(
+                                                    snapshot,
+                                                    report.node().id(),
+                                                    request.getScrubsMap()))
                             .addAllShares(
                                     shares.allocate(
                                             snapshot.state(),

@@ -15,6 +15,8 @@ import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
 import io.kvasir.proto.v1.RecoverPartitionsRequest;
 import io.kvasir.proto.v1.RecoverPartitionsResponse;
+import io.kvasir.proto.v1.ScrubPartitionsRequest;
+import io.kvasir.proto.v1.ScrubPartitionsResponse;
 import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.Zones;
 import java.util.concurrent.Callable;
@@ -47,7 +49,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         asLeader(
                 reply,
                 () ->
-                        ClusterHealth.of(cluster.snapshot(), limits, servers.routerProblems())
+                        ClusterHealth.of(cluster.snapshot(), limits, servers.reportedProblems())
                                 .toBuilder()
                                 .addAllServers(servers.list())
                                 .build());
@@ -87,6 +89,14 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                             ZoneCalls.setLeaderZone(cluster.snapshot(), request.getZone()));
                     return ZoneCalls.describe(cluster.snapshot());
                 });
+    }
+
+    @Override
+    public void scrubPartitions(
+            ScrubPartitionsRequest request, StreamObserver<ScrubPartitionsResponse> reply) {
+        asLeader(
+                reply,
+                () -> cluster.scrubs().request(cluster.snapshot(), request.getPartitionsList()));
     }
 
     /// A deposed leader receives no heartbeats, and would take all nodes for dead.

@@ -69,8 +69,10 @@ public final class Servers {
         problems = reported;
     }
 
-    public Collection<HealthProblem> routerProblems() {
-        return problems.get();
+    /// The problems that routers and scrubs have found.
+    public Collection<HealthProblem> reportedProblems() {
+        return Stream.concat(problems.get().stream(), cluster.scrubs().problems(cluster.snapshot()))
+                .toList();
     }
 
     /// @param described empty if the control plane did not respond

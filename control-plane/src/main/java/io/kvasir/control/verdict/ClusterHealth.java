@@ -44,7 +44,7 @@ public final class ClusterHealth {
     }
 
     /// @param snapshot that of the control plane's leader
-    /// @param reported the problems that routers see
+    /// @param reported the problems that routers and scrubs have found
     public static HealthReport of(
             ClusterSnapshot snapshot, PlacementLimits limits, Collection<HealthProblem> reported) {
         ClusterHealth health = new ClusterHealth(snapshot, limits);

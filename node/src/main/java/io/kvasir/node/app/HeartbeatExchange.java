@@ -6,6 +6,7 @@ import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.proposer.ClusterClock;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.scrub.Scrubber;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
@@ -19,6 +20,7 @@ final class HeartbeatExchange {
     private final Node node;
     private final Replicas replicas;
     private final IndexFeeder indexes;
+    private final Scrubber scrubber;
     private final CapacityMeters capacity;
     private final ClusterClock clusterClock;
     private final ClusterMembership membership;
@@ -31,6 +33,7 @@ final class HeartbeatExchange {
             Node node,
             Replicas replicas,
             IndexFeeder indexes,
+            Scrubber scrubber,
             CapacityMeters capacity,
             ClusterClock clusterClock,
             ClusterMembership membership,
@@ -41,6 +44,7 @@ final class HeartbeatExchange {
         this.node = node;
         this.replicas = replicas;
         this.indexes = indexes;
+        this.scrubber = scrubber;
         this.capacity = capacity;
         this.clusterClock = clusterClock;
         this.membership = membership;
@@ -66,6 +70,7 @@ final class HeartbeatExchange {
                                         indexes,
                                         clusterClock.millis(),
                                         withInventory))
+                        .putAllScrubs(scrubber.reports())
                         .addAllUses(capacity.report())
                         .addAllHotKeys(capacity.reportHotKeys())
                         .setDiskBytes(disk.totalBytes())
@@ -86,7 +91,8 @@ final class HeartbeatExchange {
         if (membership.isOwn(response)) {
             clusterClock.update(response.getNowMs(), response.getNowLagMsMax(), sentNanos);
             capacity.accept(response.getSharesList());
-            assignments.accept(response.toBuilder().clearShares().build());
+            assignments.accept(response.toBuilder().clearShares().clearScrubs().build());
+            scrubber.lead(response.getScrubsMap());
         }
     }
 }

@@ -107,14 +107,20 @@ public record NodeConfig(
     /// @param heartbeat the interval between heartbeats
     /// @param stalenessMax the default staleness bound of eventually consistent reads
     /// @param electionMin,electionMax the range of the randomized election timeout
+    /// @param scrubPeriod the time between a partition's scrubs; zero for none
     public record Timing(
-            Duration heartbeat, Duration stalenessMax, Duration electionMin, Duration electionMax) {
+            Duration heartbeat,
+            Duration stalenessMax,
+            Duration electionMin,
+            Duration electionMax,
+            Duration scrubPeriod) {
         public static final Timing DEFAULT =
                 new Timing(
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(5),
                         Duration.ofSeconds(1),
-                        Duration.ofSeconds(2));
+                        Duration.ofSeconds(2),
+                        Duration.ofDays(7));
     }
 
     public NodeConfig {
@@ -152,7 +158,8 @@ public record NodeConfig(
                         settings.duration("heartbeat", Timing.DEFAULT.heartbeat()),
                         settings.duration("staleness-max", Timing.DEFAULT.stalenessMax()),
                         settings.duration("election-timeout-min", Timing.DEFAULT.electionMin()),
-                        settings.duration("election-timeout-max", Timing.DEFAULT.electionMax())),
+                        settings.duration("election-timeout-max", Timing.DEFAULT.electionMax()),
+                        settings.duration("scrub-period", Timing.DEFAULT.scrubPeriod())),
                 settings.bytes("copy-rate", COPY_BYTES_PER_SECOND_DEFAULT),
                 settings.bytes("change-logs-max", 0),
                 TlsConfig.forMember(settings),

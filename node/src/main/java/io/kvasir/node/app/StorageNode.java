@@ -20,6 +20,7 @@ import io.kvasir.node.replica.MergeWork;
 import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.replica.SplitSteps;
+import io.kvasir.node.scrub.Scrubber;
 import io.kvasir.node.service.DiskReads;
 import io.kvasir.node.service.GrpcLeaderReadIndex;
 import io.kvasir.node.service.GrpcSnapshotSource;
@@ -295,6 +296,13 @@ public final class StorageNode implements AutoCloseable {
                 node(),
                 replicas,
                 indexes,
+                new Scrubber(
+                        self,
+                        replicas,
+                        threads.pool("scrub-", 1),
+                        clusterClock::millis,
+                        config.timing().scrubPeriod(),
+                        Scrubber.SLICE_BYTES),
                 capacity,
                 clusterClock,
                 membership,

@@ -50,6 +50,7 @@ public record PartitionState(
     static final Bytes DROPPED = meta("dropped/");
     private static final Bytes SPLIT = meta("split/");
     public static final Bytes MERGE = meta("merge");
+    public static final Bytes SCRUB = meta("scrub");
 
     /// A child's log continues from its parent's index in this term. Lower terms have no leader,
     /// and a higher one could exceed the first leader's term.

@@ -59,6 +59,7 @@ final class PartitionStateMachine implements StateMachine {
     private @Nullable Leadership missed;
     private volatile Runnable splitListener = () -> {};
     private volatile Runnable indexChangeListener = () -> {};
+    private volatile Consumer<Bytes> scrubListener = _ -> {};
     private volatile @Nullable ReplicaImport copying;
 
     private PartitionStateMachine(
@@ -174,6 +175,11 @@ final class PartitionStateMachine implements StateMachine {
         indexChangeListener = listener;
     }
 
+    /// Sets the listener called on the apply thread just before a scrub record is stored.
+    void onScrub(Consumer<Bytes> listener) {
+        scrubListener = listener;
+    }
+
     /// Records that a split's child was created here and deletes only its keys, since other splits
     /// may still need theirs. Does nothing if the split is obsolete because the parent is merging
     /// the child back: those keys must then stay.
@@ -259,6 +265,10 @@ final class PartitionStateMachine implements StateMachine {
             Optional<KeyRange> neighbour =
                     mergedFrom(before, transition.state())
                             .filter(_ -> StraySweeps.mayHoldAny(store, before));
+            if (transition.mutations().getFirst() instanceof Mutation.Put(Bytes key, Bytes value)
+                    && key.equals(PartitionState.SCRUB)) {
+                scrubListener.accept(value);
+            }
             take(transition);
             // Not earlier: a split's child could be seeded from a store that still lists the split.
             neighbour.ifPresent(range -> StraySweeps.clear(store, range));

@@ -1,5 +1,6 @@
 package io.kvasir.node.replica;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyRange;
@@ -39,6 +40,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -80,6 +82,7 @@ public final class Replicas {
     private final ConditionWaiters childAwaited = new ConditionWaiters();
     private volatile Consumer<Replica> indexChangeListener = _ -> {};
     private volatile DiskAdmission disk = DiskAdmission.NONE;
+    private volatile BiConsumer<Replica, Bytes> scrubListener = (_, _) -> {};
 
     /// @param self this node with its current storage id
     /// @param proposers runs the proposers, which rarely block on disk I/O
@@ -134,6 +137,11 @@ public final class Replicas {
     /// Makes the replicas that start from now on reject writes that their disks have no space for.
     public void admitBy(DiskAdmission admission) {
         disk = admission;
+    }
+
+    /// Sets the listener called on the apply thread just before a scrub record is stored.
+    public void onScrub(BiConsumer<Replica, Bytes> listener) {
+        scrubListener = listener;
     }
 
     /// Opens the replicas on disk. A store is created before its log and dropped after it, so a
@@ -314,6 +322,7 @@ public final class Replicas {
         running.put(machine.partition(), replica);
         replica.onSplit(() -> onSplit(replica));
         replica.onIndexChange(() -> indexChangeListener.accept(replica));
+        machine.onScrub(record -> scrubListener.accept(replica, record));
         replica.start();
         childAwaited.changed();
     }
@@ -482,7 +491,8 @@ public final class Replicas {
         return ttlSweeps.deleted();
     }
 
-    private void sweep(Predicate<Replica> isConcerned, Consumer<Replica> work) {
+    /// Runs work on replicas that may be removed meanwhile, or turn out to be corrupt.
+    public void sweep(Predicate<Replica> isConcerned, Consumer<Replica> work) {
         for (Replica replica : running.values()) {
             if (isConcerned.test(replica)) {
                 try {

@@ -19,6 +19,9 @@ public interface PartitionStore extends StoreReader {
     /// @param read must not retain the reader
     <T> T atOneMoment(Function<StoreReader, T> read);
 
+    /// Opens a reader of the current state, without blocking.
+    StoreScrub scrub();
+
     /// Asynchronously makes all writes that completed before this call durable.
     CompletableFuture<Void> flush();
 

@@ -15,6 +15,8 @@ import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
 import io.kvasir.proto.v1.RecoverPartitionsRequest;
 import io.kvasir.proto.v1.RecoverPartitionsResponse;
+import io.kvasir.proto.v1.ScrubPartitionsRequest;
+import io.kvasir.proto.v1.ScrubPartitionsResponse;
 import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.Zones;
 import io.kvasir.routing.DataPlane;
@@ -125,6 +127,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void setLeaderZone(SetLeaderZoneRequest request, StreamObserver<Zones> observer) {
         pass(MaintenanceGrpc.getSetLeaderZoneMethod(), request, observer);
+    }
+
+    @Override
+    public void scrubPartitions(
+            ScrubPartitionsRequest request, StreamObserver<ScrubPartitionsResponse> observer) {
+        pass(MaintenanceGrpc.getScrubPartitionsMethod(), request, observer);
     }
 
     private <Q, R> void pass(MethodDescriptor<Q, R> method, Q request, StreamObserver<R> observer) {

@@ -300,6 +300,7 @@ final class MethodRules {
                         MaintenanceGrpc.getGetDiagnosticsMethod(),
                         MaintenanceGrpc.getRecoverClusterMethod(),
                         MaintenanceGrpc.getRecoverPartitionsMethod(),
+                        MaintenanceGrpc.getScrubPartitionsMethod(),
                         MaintenanceGrpc.getSetLeaderZoneMethod());
         Permission describe = Permission.kvasir("DescribeCluster", Resource.ACCOUNT);
         once(MaintenanceGrpc.getCheckHealthMethod(), _ -> describe);

@@ -153,6 +153,7 @@ class SecuredRouterTest {
             GetDiagnostics | kvasir:GetDiagnostics | |
             RecoverCluster | kvasir:RecoverCluster | |
             RecoverPartitions | kvasir:RecoverPartitions | |
+            ScrubPartitions | kvasir:ScrubPartitions | |
             SetLeaderZone | kvasir:SetLeaderZone | |
             WatchMap | kvasir:WatchMap | |
             ListOperations | kvasir:ListOperations | |

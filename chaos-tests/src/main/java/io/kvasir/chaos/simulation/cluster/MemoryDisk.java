@@ -13,6 +13,7 @@ import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.ScanEnd;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.node.store.StoreReader.Visitor;
+import io.kvasir.node.store.StoreScrub;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -202,6 +203,17 @@ final class MemoryDisk {
         @Override
         public <T> T atOneMoment(Function<StoreReader, T> read) {
             return read.apply(this);
+        }
+
+        @Override
+        public StoreScrub scrub() {
+            TreeMap<Bytes, Bytes> copy = new TreeMap<>(contents.live);
+            return (from, visitor) -> {
+                var _ =
+                        copy.tailMap(from).keySet().stream()
+                                .allMatch(key ->
+                                        visitor.visit(key, Objects.requireNonNull(copy.get(key))));
+            };
         }
 
         private NavigableMap<Bytes, Bytes> part(KeyRange range) {

@@ -44,7 +44,7 @@ public final class Actions {
     private static final String KVASIR =
             """
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
-            GetDiagnostics RecoverCluster RecoverPartitions SetLeaderZone
+            GetDiagnostics RecoverCluster RecoverPartitions ScrubPartitions SetLeaderZone
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
             """;
 

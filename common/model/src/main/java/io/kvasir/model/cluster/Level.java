@@ -64,6 +64,9 @@ public record Level(int value) implements Comparable<Level> {
     /// Partitions backfill local indexes, so a table whose rules never reached them is repaired.
     public static final Level RULES_REPAIR = new Level(9);
 
+    /// Partitions record their scrubs.
+    public static final Level SCRUBS = RULES_REPAIR;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = RULES_REPAIR;
 

@@ -155,6 +155,7 @@ public final class Splits {
             }
         }
         mutations.add(new Mutation.Delete(TtlSweep.KEY));
+        mutations.add(new Mutation.Delete(PartitionState.SCRUB));
         mutations.add(new Mutation.Delete(IndexFeeds.OPENED));
         // The step numbers include steps that the parent applied after the split. The child needs
         // none, because old steps are addressed to the parent.

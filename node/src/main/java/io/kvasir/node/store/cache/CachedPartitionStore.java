@@ -7,6 +7,7 @@ import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreScrub;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -182,6 +183,11 @@ final class CachedPartitionStore implements PartitionStore {
     @Override
     public <T> T atOneMoment(Function<StoreReader, T> read) {
         return store.atOneMoment(read);
+    }
+
+    @Override
+    public StoreScrub scrub() {
+        return store.scrub();
     }
 
     @Override

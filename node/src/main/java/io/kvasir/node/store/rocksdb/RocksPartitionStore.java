@@ -10,6 +10,7 @@ import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
 import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreScrub;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -269,6 +270,11 @@ final class RocksPartitionStore implements PartitionStore {
                             };
         }
         return bytes;
+    }
+
+    @Override
+    public StoreScrub scrub() {
+        return new RocksScrub(database, acquire());
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.node.store.StoreScrub;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,11 @@ class CachedPartitionStoreTest {
         final AtomicInteger reads = new AtomicInteger();
         Runnable afterRead = () -> {};
         Runnable afterWrite = () -> {};
+
+        @Override
+        public StoreScrub scrub() {
+            throw new UnsupportedOperationException();
+        }
 
         @Override
         public PartitionId partition() {

@@ -18,6 +18,7 @@ import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.ScanEnd;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.node.store.StoreScrub;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -246,6 +247,66 @@ class RocksNodeStoreTest {
     }
 
     /// The last block before the footer locates all other blocks.
+    @Test
+    void scrubReadsStoreAsItWasWhenOpened() throws Exception {
+        try (RocksNodeStore store = open()) {
+            PartitionStore one = store.create(ONE);
+            one.write(List.of(put("a", "1"), put("b", "2")));
+            List<Bytes> values = new ArrayList<>();
+            try (StoreScrub scrub = one.scrub()) {
+                one.write(List.of(put("b", "changed"), put("c", "3")));
+                one.flush().get(60, TimeUnit.SECONDS);
+                store.drop(ONE);
+                scrub.scan(Bytes.utf8("b"), (_, value) -> values.add(value));
+                scrub.verifyFiles(KeyRange.ALL, () -> true);
+            }
+            assertThat(values).containsExactly(Bytes.utf8("2"));
+        }
+    }
+
+    @Test
+    void scrubFindsFlippedBitBehindCacheAndDeletesNothing() throws Exception {
+        try (RocksNodeStore store = open()) {
+            PartitionStore one = store.create(ONE);
+            one.write(List.of(put("a", "1"), put("z", "1")));
+            one.flush().get(60, TimeUnit.SECONDS);
+            assertThat(text(one, "a")).isEqualTo("1");
+            Path table = tables().iterator().next();
+            byte[] content = Files.readAllBytes(table);
+            content[10] ^= 1;
+            Files.write(table, content);
+            try (StoreScrub scrub = one.scrub()) {
+                scrub.scan(Bytes.EMPTY, (_, _) -> true);
+                assertThatThrownBy(() -> scrub.verifyFiles(KeyRange.ALL, () -> true))
+                        .isInstanceOf(CorruptionException.class);
+            }
+        }
+        assertThat(directory.resolve("damaged-tables")).doesNotExist();
+    }
+
+    @Test
+    void scrubAcceptsSharedIngestedAndCompactedFiles() throws Exception {
+        try (RocksNodeStore store = open()) {
+            RocksPartitionStore one = (RocksPartitionStore) store.create(ONE);
+            try (StagedSnapshot snapshot = one.stage()) {
+                snapshot.put(Bytes.utf8("a"), Bytes.utf8("1"));
+                snapshot.commit();
+            }
+            one.write(
+                    List.of(
+                            put("a", "2"),
+                            new Mutation.DeleteRange(Bytes.utf8("b"), Bytes.utf8("c"))));
+            try (StoreScrub copy = store.copy(ONE, TWO).scrub();
+                    StoreScrub original = one.scrub()) {
+                copy.verifyFiles(KeyRange.ALL, () -> true);
+                original.verifyFiles(KeyRange.ALL, () -> true);
+                // As if a compaction had deleted them after they were listed.
+                tables().forEach(table -> assertThat(table.toFile().delete()).isTrue());
+                original.verifyFiles(KeyRange.ALL, () -> true);
+            }
+        }
+    }
+
     private static void flipNearEnd(Path table) throws IOException {
         byte[] content = Files.readAllBytes(table);
         content[content.length - 80] ^= 1;
