@@ -4,6 +4,7 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.convert.RatisNames;
+import io.kvasir.replication.ratis.leader.FollowerTap;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +106,27 @@ final class GroupCommands {
         return bounded;
     }
 
-    CompletableFuture<MembershipResult> transferLeadership(ReplicaId to) {
+    /// A transfer to a replica that is gone would block writes until it times out, so the successor
+    /// must first answer a heartbeat.
+    ///
+    /// @param successor null if this replica is not leading it; Ratis then responds at once
+    CompletableFuture<MembershipResult> transferLeadership(
+            ReplicaId to, @Nullable FollowerTap successor) {
+        if (successor == null) {
+            return transfer(to);
+        }
+        CompletableFuture<Boolean> answers = new CompletableFuture<>();
+        run(
+                () -> answers.complete(successor.answers(context.config().electionTimeoutMin())),
+                () -> answers.complete(false));
+        return answers.thenCompose(answered ->
+                answered
+                        ? transfer(to)
+                        : CompletableFuture.completedFuture(
+                                new MembershipResult.NotDone(to + " does not answer")));
+    }
+
+    private CompletableFuture<MembershipResult> transfer(ReplicaId to) {
         transfers.incrementAndGet();
         CompletableFuture<MembershipResult> transfer =
                 membership(() -> reply(() -> context.server().transferLeadershipAsync(leader(to))));

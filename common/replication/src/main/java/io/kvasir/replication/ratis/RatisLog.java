@@ -291,7 +291,8 @@ final class RatisLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<MembershipResult> transferLeadership(ReplicaId to) {
-        return commands.transferLeadership(to);
+        FollowerTap successor = followers.live().get(RatisNames.peer(to));
+        return commands.transferLeadership(to, successor);
     }
 
     @Override

@@ -132,7 +132,8 @@ final class RatisReplicationIT {
                     .until(() ->
                             leader.log.status().followers().get(gone.id).silentNanos() > silent);
             assertThat(TestCluster.result(leader.log.transferLeadership(gone.id)))
-                    .isInstanceOf(MembershipResult.NotDone.class);
+                    .as("a transfer that began would have blocked writes")
+                    .isEqualTo(new MembershipResult.NotDone(gone.id + " does not answer"));
             cluster.write("two");
         }
     }

@@ -2,9 +2,11 @@ package io.kvasir.replication.ratis.leader;
 
 import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.replication.ratis.transport.DiskSignal;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -35,6 +37,8 @@ public final class FollowerTap implements LeaderState {
 
     /// Long enough for a flush to finish and the log to be purged.
     private static final long RELEASE_NANOS = 600_000_000_000L;
+
+    private static final long ANSWER_POLL_NANOS = 2_000_000;
 
     /// Ratis numbers an appender's calls from 0, so this id is never in use.
     public static final long HEARTBEAT_CALL = Long.MAX_VALUE;
@@ -153,6 +157,16 @@ public final class FollowerTap implements LeaderState {
         if (running != null && confirmedRound() < round && (again || sentRound < round)) {
             running.triggerHeartbeat();
         }
+    }
+
+    /// Sends a heartbeat, and blocks until the follower responds to anything or the time is over.
+    public boolean answers(Duration within) {
+        long begun = System.nanoTime();
+        demand(Long.MAX_VALUE, true);
+        while (contactNanos - begun <= 0 && System.nanoTime() - begun < within.toNanos()) {
+            LockSupport.parkNanos(ANSWER_POLL_NANOS);
+        }
+        return contactNanos - begun > 0;
     }
 
     void installs(long firstIndex, long nowNanos) {
