@@ -497,6 +497,16 @@ public final class ControlPlane implements AutoCloseable {
         return leader.isPresent() && (!leader.get().equals(id()) || isLeading());
     }
 
+    /// Transfers the leadership before a graceful shutdown, to avoid an election. Each attempt is
+    /// bounded by the election timeout.
+    public void handOver() {
+        for (ReplicaId follower : parts.log().status().followers().keySet()) {
+            if (isLeading()) {
+                parts.log().transferLeadership(follower).join();
+            }
+        }
+    }
+
     @Override
     public void close() {
         rpc.setServing(false);

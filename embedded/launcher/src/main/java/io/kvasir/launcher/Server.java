@@ -18,7 +18,16 @@ import java.util.function.Function;
 /// @param start starts the server; closing the result stops it
 public record Server<C>(String name, Function<Settings, C> parse, Start<C> start) {
     public static final Server<ControlPlaneConfig> CONTROL_PLANE =
-            new Server<>("control-plane", ControlPlaneConfig::from, ControlPlane::start);
+            new Server<>(
+                    "control-plane",
+                    ControlPlaneConfig::from,
+                    config -> {
+                        ControlPlane plane = ControlPlane.start(config);
+                        return () -> {
+                            plane.handOver();
+                            plane.close();
+                        };
+                    });
     public static final Server<NodeConfig> NODE = node(StorageNode::start);
     public static final Server<RouterConfig> ROUTER =
             new Server<>("router", RouterConfig::from, Router::start);
