@@ -15,14 +15,15 @@ import java.util.TreeMap;
 ///
 /// @param atNanos arrival time on the leader's monotonic clock
 /// @param level the cluster level that the node's build supports
-/// @param clock empty if the node does not report its clock
+/// @param clock,delays empty if the node does not report them
 public record NodeReport(
         Node node,
         long atNanos,
         NavigableMap<PartitionId, ReplicaReport> byPartition,
         NodeCapacity capacity,
         Level level,
-        Optional<ClockReading> clock) {
+        Optional<ClockReading> clock,
+        Optional<NodeDelays> delays) {
     /// A report from a node that runs this build.
     public static NodeReport of(
             Node node, long atNanos, List<ReplicaReport> replicas, NodeCapacity capacity) {
@@ -43,6 +44,7 @@ public record NodeReport(
                 Collections.unmodifiableNavigableMap(byPartition),
                 capacity,
                 level,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -57,7 +59,12 @@ public record NodeReport(
                         : Optional.of(
                                 new ClockReading(
                                         ms, atNanos, lagMsMax, promptMs, promptRoundTripMs));
-        return new NodeReport(node, atNanos, byPartition, capacity, level, reading);
+        return new NodeReport(node, atNanos, byPartition, capacity, level, reading, delays);
+    }
+
+    public NodeReport withDelays(NodeDelays measured) {
+        return new NodeReport(
+                node, atNanos, byPartition, capacity, level, clock, Optional.of(measured));
     }
 
     public Collection<ReplicaReport> replicas() {

@@ -4,12 +4,15 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /// An immutable view of the reports that the leader has received since its election.
 public final class Observed {
@@ -18,13 +21,19 @@ public final class Observed {
     private final TreePMap<NodeId, ClockReading> promptClocks;
     private final TreePMap<PartitionId, GroupReport> groups;
     private final SortedMap<String, Optional<Level>> controlPlanes;
+    private final SlowNodes slowNodes;
+    private final TreePSet<NodeId> avoided;
 
     private Observed(
             long sinceNanos,
             TreePMap<NodeId, NodeReport> reports,
             TreePMap<NodeId, ClockReading> promptClocks,
             TreePMap<PartitionId, GroupReport> groups,
-            SortedMap<String, Optional<Level>> controlPlanes) {
+            SortedMap<String, Optional<Level>> controlPlanes,
+            SlowNodes slowNodes,
+            TreePSet<NodeId> avoided) {
+        this.slowNodes = slowNodes;
+        this.avoided = avoided;
         this.sinceNanos = sinceNanos;
         this.reports = reports;
         this.promptClocks = promptClocks;
@@ -37,7 +46,13 @@ public final class Observed {
     /// @param nowNanos the start of observation on the leader's monotonic clock
     public static Observed since(long nowNanos) {
         return new Observed(
-                nowNanos, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+                nowNanos,
+                TreePMap.empty(),
+                TreePMap.empty(),
+                TreePMap.empty(),
+                TreePMap.empty(),
+                SlowNodes.NONE,
+                TreePSet.empty());
     }
 
     public Observed with(NodeReport report) {
@@ -59,7 +74,40 @@ public final class Observed {
                 reports.plus(node, report),
                 withPromptClock(report),
                 changed,
-                controlPlanes);
+                controlPlanes,
+                slowNodes,
+                isStopping(report) ? avoided.plus(node) : avoided);
+    }
+
+    private static boolean isStopping(NodeReport report) {
+        return report.delays().filter(NodeDelays::stopping).isPresent();
+    }
+
+    /// This view with a new verdict on the live nodes.
+    ///
+    /// @param avoidsSlow whether slow nodes are avoided, or only reported
+    public Observed judged(long nowNanos, Duration silenceMax, boolean avoidsSlow) {
+        List<NodeReport> alive =
+                reports.values().stream()
+                        .filter(each -> nowNanos - each.atNanos() <= silenceMax.toNanos())
+                        .toList();
+        SlowNodes verdict = slowNodes.next(alive, isRecent(nowNanos, silenceMax));
+        TreePSet<NodeId> shunned = TreePSet.from(avoidsSlow ? verdict.slow().keySet() : Set.of());
+        for (NodeReport report : reports.values()) {
+            shunned = isStopping(report) ? shunned.plus(report.node().id()) : shunned;
+        }
+        return new Observed(
+                sinceNanos, reports, promptClocks, groups, controlPlanes, verdict, shunned);
+    }
+
+    public SlowNodes slowNodes() {
+        return slowNodes;
+    }
+
+    /// The nodes that are slow or stopping. They get no leaders, no eventual reads and, if there is
+    /// a choice, no replicas.
+    public Set<NodeId> avoided() {
+        return avoided;
     }
 
     private TreePMap<NodeId, ClockReading> withPromptClock(NodeReport report) {
@@ -76,7 +124,14 @@ public final class Observed {
 
     /// @param levels the level that each control plane supports; empty if it is unreachable
     public Observed withControlPlanes(Map<String, Optional<Level>> levels) {
-        return new Observed(sinceNanos, reports, promptClocks, groups, TreePMap.from(levels));
+        return new Observed(
+                sinceNanos,
+                reports,
+                promptClocks,
+                groups,
+                TreePMap.from(levels),
+                slowNodes,
+                avoided);
     }
 
     /// The level that each control plane supports, absent for unreachable ones. The map is empty

@@ -99,9 +99,8 @@ public final class Operations {
         if (!entry.isForming() && !isSame(group.get().members(), entry.replicas())) {
             found.add(membership(entry, group.get()));
         }
-        // The preference outlasts an outage, but no transfer runs during one.
         Optional<NodeId> preferred =
-                entry.preferredLeader()
+                snapshot.wantedLeader(entry)
                         .filter(node -> snapshot.health(node) == NodeHealth.ALIVE)
                         .filter(node ->
                                 group.get().caughtUp().stream()

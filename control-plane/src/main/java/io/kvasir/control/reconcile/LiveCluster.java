@@ -71,6 +71,11 @@ public final class LiveCluster {
         observed.updateAndGet(known -> known.withControlPlanes(levels));
     }
 
+    /// Renews the verdict on slow nodes.
+    public void judgeNodes(boolean avoidsSlow) {
+        observed.updateAndGet(known -> known.judged(nowNanos(), silenceMax, avoidsSlow));
+    }
+
     public ClusterSnapshot snapshot() {
         return new ClusterSnapshot(
                 state.get(),

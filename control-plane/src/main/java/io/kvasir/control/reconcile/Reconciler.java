@@ -1,5 +1,6 @@
 package io.kvasir.control.reconcile;
 
+import io.kvasir.control.health.SlowNodes.Outlier;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.log.CommandResult;
 import io.kvasir.control.operation.History;
@@ -12,10 +13,12 @@ import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Reply;
 import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.model.cluster.NodeId;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.random.RandomGenerator;
@@ -35,6 +38,8 @@ public final class Reconciler implements AutoCloseable {
     /// most a fifth of a CPU at any cluster size.
     private static final int PAUSE_FACTOR = 4;
 
+    private static final Duration JUDGE_PERIOD = Duration.ofMillis(900);
+
     private final LiveCluster cluster;
     private final PlacementLimits limits;
     private final RandomGenerator random;
@@ -44,6 +49,7 @@ public final class Reconciler implements AutoCloseable {
     private volatile Plan lastPlan = Plan.EMPTY;
     private volatile History operations = History.EMPTY;
     private volatile Duration planning = Duration.ZERO;
+    private long judgedNanos;
 
     private Reconciler(
             LiveCluster cluster,
@@ -56,6 +62,7 @@ public final class Reconciler implements AutoCloseable {
         this.random = random;
         this.commands = commands;
         this.clock = clock;
+        this.judgedNanos = cluster.nowNanos();
     }
 
     public static Reconciler start(
@@ -131,7 +138,26 @@ public final class Reconciler implements AutoCloseable {
                 id -> snapshot.state().partition(id).isPresent());
     }
 
+    private void judgeNodes() {
+        if (cluster.nowNanos() - judgedNanos < JUDGE_PERIOD.toNanos()) {
+            return;
+        }
+        judgedNanos = cluster.nowNanos();
+        Map<NodeId, Outlier> before = cluster.snapshot().observed().slowNodes().slow();
+        cluster.judgeNodes(limits.elastic().automaticBalance());
+        Map<NodeId, Outlier> after = cluster.snapshot().observed().slowNodes().slow();
+        after.forEach((node, outlier) -> {
+            if (!before.containsKey(node)) {
+                LOG.warn("Node {} is slow: {}", node, outlier.describe());
+            }
+        });
+        before.keySet().stream()
+                .filter(node -> !after.containsKey(node))
+                .forEach(node -> LOG.info("Node {} no longer counts as slow", node));
+    }
+
     private void round() throws InterruptedException {
+        judgeNodes();
         ClusterSnapshot snapshot = cluster.snapshot();
         if (snapshot.state().isRecovering()) {
             return;

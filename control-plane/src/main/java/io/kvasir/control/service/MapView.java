@@ -36,12 +36,19 @@ record MapView(ClusterState state, Observed observed) {
     private MapUpdate.Builder update() {
         return MapUpdate.newBuilder()
                 .setVersion(state.version())
+                .addAllAvoidedNodes(observed.avoided().stream().map(NodeId::value).toList())
                 .setCluster(state.id().map(ClusterId::value).orElse(0L));
     }
 
     /// Whether both views show the same map.
     boolean isSame(MapView other) {
-        return state.version() == other.state.version() && observed.hasSameGroups(other.observed);
+        return state.version() == other.state.version()
+                && observed.hasSameGroups(other.observed)
+                && avoidsSame(other);
+    }
+
+    private boolean avoidsSame(MapView other) {
+        return observed.avoided().equals(other.observed.avoided());
     }
 
     /// The delta since `before`; empty if the map is unchanged. A leader that became unknown is not
@@ -63,7 +70,9 @@ record MapView(ClusterState state, Observed observed) {
             }
         }
         boolean same =
-                state.version() == before.state.version() && update.getPartitionsCount() == 0;
+                state.version() == before.state.version()
+                        && update.getPartitionsCount() == 0
+                        && avoidsSame(before);
         return same ? Optional.empty() : Optional.of(update.build());
     }
 

@@ -1,6 +1,7 @@
 package io.kvasir.control.service;
 
 import io.kvasir.control.health.NodeCapacity;
+import io.kvasir.control.health.NodeDelays;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
@@ -30,6 +31,7 @@ import io.kvasir.proto.internal.v1.LocalIndexSize;
 import io.kvasir.proto.internal.v1.TableCount;
 import io.kvasir.proto.internal.v1.TableCounts;
 import io.kvasir.replication.ReplicaStatus;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,13 +47,32 @@ final class NodeReports {
     private NodeReports() {}
 
     static NodeReport fromWire(HeartbeatRequest wire, long atNanos) {
-        return NodeReport.of(
-                        ClusterCodec.fromWire(wire.getNode()),
-                        atNanos,
-                        wire.getReplicasList().stream().map(NodeReports::fromWire).toList(),
-                        capacity(wire),
-                        Level.ofWire(wire.getLevel()))
-                .withClock(wire.getNowMs(), wire.getPromptNowMs(), wire.getPromptRoundTripMs());
+        NodeReport report =
+                NodeReport.of(
+                                ClusterCodec.fromWire(wire.getNode()),
+                                atNanos,
+                                wire.getReplicasList().stream().map(NodeReports::fromWire).toList(),
+                                capacity(wire),
+                                Level.ofWire(wire.getLevel()))
+                        .withClock(
+                                wire.getNowMs(),
+                                wire.getPromptNowMs(),
+                                wire.getPromptRoundTripMs());
+        return wire.hasDelays() ? report.withDelays(fromWire(wire.getDelays())) : report;
+    }
+
+    private static NodeDelays fromWire(io.kvasir.proto.internal.v1.NodeDelays wire) {
+        Map<NodeId, Long> peers = new HashMap<>();
+        wire.getPeerMicrosMap().forEach((peer, micros) -> peers.put(new NodeId(peer), micros));
+        return new NodeDelays(
+                wire.getSyncMicros(),
+                wire.getPauseMicros(),
+                wire.getRequestMicros(),
+                peers,
+                Duration.ofMillis(wire.getUptimeMs()),
+                wire.getCopying(),
+                wire.getStopping(),
+                wire.getAvoided());
     }
 
     private static NodeCapacity capacity(HeartbeatRequest wire) {
@@ -160,9 +181,14 @@ final class NodeReports {
                 wire.addGonePartitions(replica.partition().value());
             }
         }
+        snapshot.observed().avoided().forEach(node -> wire.addAvoidedNodes(node.value()));
+        snapshot.observed()
+                .slowNodes()
+                .strained()
+                .forEach(node -> wire.addStrainedNodes(node.value()));
         Set<NodeId> named = new TreeSet<>();
         for (Assignment assignment : assignments) {
-            wire.addAssignments(toWire(assignment));
+            wire.addAssignments(toWire(assignment, snapshot.wantedLeader(assignment.partition())));
             assignment.partition().replicas().forEach(replica -> named.add(replica.node()));
             assignment
                     .merge()
@@ -183,14 +209,15 @@ final class NodeReports {
         return wire.build();
     }
 
-    private static io.kvasir.proto.internal.v1.Assignment toWire(Assignment assignment) {
+    private static io.kvasir.proto.internal.v1.Assignment toWire(
+            Assignment assignment, Optional<NodeId> preferred) {
         PartitionEntry entry = assignment.partition();
         io.kvasir.proto.internal.v1.Assignment.Builder wire =
                 io.kvasir.proto.internal.v1.Assignment.newBuilder()
                         .setPartition(ClusterCodec.toWire(entry.toPartition(assignment.leader())))
                         .setBootstrap(entry.formation().startsInitialMembers())
                         .setReleased(assignment.released())
-                        .setPreferredLeader(entry.preferredLeader().map(NodeId::value).orElse(""));
+                        .setPreferredLeader(preferred.map(NodeId::value).orElse(""));
         assignment.members().forEach(replica -> wire.addMembers(replica.toString()));
         entry.origin()
                 .ifPresent(origin ->

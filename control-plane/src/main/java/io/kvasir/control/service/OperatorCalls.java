@@ -229,6 +229,11 @@ public final class OperatorCalls {
             throw new RequestFailedException(
                     ErrorCode.PRECONDITION_FAILED, "node " + to + " sends no heartbeats");
         }
+        if (overview.isAvoided(to)) {
+            throw new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "node " + to + " is slow or stopping; see `kvasir cluster health`");
+        }
         ZoneCalls.requireLeaderZone(overview, to);
         boolean takenBack = LeaderBalance.isTakenBack(overview, partition, to);
         Calls.run(commands, gate, new Command.PreferLeader(partition, to));

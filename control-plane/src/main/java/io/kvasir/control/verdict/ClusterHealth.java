@@ -3,6 +3,7 @@ package io.kvasir.control.verdict;
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.health.SlowNodes.Outlier;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.ZonePolicy;
@@ -49,6 +50,7 @@ public final class ClusterHealth {
             ClusterSnapshot snapshot, PlacementLimits limits, Collection<HealthProblem> reported) {
         ClusterHealth health = new ClusterHealth(snapshot, limits);
         health.checkServers();
+        snapshot.observed().slowNodes().slow().forEach(health::addSlow);
         if (snapshot.state().isRecoverable()) {
             health.problems.add(
                     HealthReports.unavailable(
@@ -96,6 +98,18 @@ public final class ClusterHealth {
                         snapshot.health(node.id()) == NodeHealth.UNKNOWN && !isDrained(node.id())),
                 "not yet seen by the control plane's new leader",
                 "check again in a few seconds");
+    }
+
+    private void addSlow(NodeId node, Outlier outlier) {
+        add(
+                "node-slow",
+                "node",
+                List.of(node),
+                "slow: " + outlier.describe(),
+                "check the node's machine, or drain it; "
+                        + (snapshot.observed().avoided().contains(node)
+                                ? "requests avoid it until it has been well for a while"
+                                : "requests still use it, since automatic-balance is off"));
     }
 
     private boolean isDrained(NodeId node) {

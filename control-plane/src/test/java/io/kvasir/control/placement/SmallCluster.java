@@ -1,6 +1,7 @@
 package io.kvasir.control.placement;
 
 import io.kvasir.control.health.NodeCapacity;
+import io.kvasir.control.health.NodeDelays;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.Observed;
 import io.kvasir.control.health.ReplicaLoad;
@@ -65,6 +66,7 @@ final class SmallCluster {
     private final Map<NodeId, Level> levels = new HashMap<>();
     private ClusterState state = ClusterState.EMPTY;
     private ZonePolicy zones = ZonePolicy.NONE;
+    private Optional<NodeId> slow = Optional.empty();
 
     void zones(ZonePolicy policy) {
         zones = policy;
@@ -94,6 +96,11 @@ final class SmallCluster {
     /// Silences the node for longer than `repair-after`.
     void silence(int index) {
         silent.add(node(index));
+    }
+
+    /// Gives this node, and no other, a slow disk.
+    void slow(int index) {
+        slow = Optional.of(node(index));
     }
 
     void level(int index, Level level) {
@@ -154,20 +161,29 @@ final class SmallCluster {
             reports.computeIfAbsent(leader(entry), _ -> new ArrayList<>()).add(report(entry));
         }
         Observed observed = Observed.since(0);
-        for (Node node : nodes) {
-            if (!silent.contains(node.id())) {
-                observed =
-                        observed.with(
-                                NodeReport.of(
-                                        node,
-                                        NOW_NANOS,
-                                        reports.getOrDefault(node.id(), List.of()),
-                                        NodeCapacity.UNKNOWN,
-                                        levels.getOrDefault(node.id(), Level.OF_BUILD)));
+        for (int ago = slow.isPresent() ? 4 : 0; ago >= 0; ago--) {
+            for (Node node : nodes) {
+                if (!silent.contains(node.id())) {
+                    observed =
+                            observed.with(
+                                    NodeReport.of(
+                                                    node,
+                                                    NOW_NANOS - ago,
+                                                    reports.getOrDefault(node.id(), List.of()),
+                                                    NodeCapacity.UNKNOWN,
+                                                    levels.getOrDefault(node.id(), Level.OF_BUILD))
+                                            .withDelays(delays(node.id())));
+                }
             }
+            observed = observed.judged(NOW_NANOS, SILENCE_MAX, true);
         }
         return new ClusterSnapshot(
                 state, observed, NOW_NANOS, SILENCE_MAX, Instant.EPOCH.plusNanos(NOW_NANOS), zones);
+    }
+
+    private NodeDelays delays(NodeId node) {
+        long syncMicros = slow.equals(Optional.of(node)) ? 100_000 : 1_000;
+        return new NodeDelays(syncMicros, 0, 0, Map.of(), Duration.ofHours(1), false, false, false);
     }
 
     private NodeId leader(PartitionEntry entry) {

@@ -18,8 +18,8 @@ import io.kvasir.node.replica.MergeWork;
 import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 /// in the background, one per partition, and the next round observes their results.
 final class ActionExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(ActionExecutor.class);
-    private static final int TRANSFERS_PER_ROUND_MAX = 2;
 
     /// Creating a replica takes tens of milliseconds, and heartbeats must not be delayed.
     private static final int MADE_PER_ROUND_MAX = 16;
@@ -96,10 +95,9 @@ final class ActionExecutor {
                 .forEach(replicas::remove);
         work.forgetDone();
         rulesWork.forgetDone();
-        handOvers.note(nowNanos);
         // Must precede any membership change, which would wait for a snapshot of the corrupt
         // replica.
-        handOverCorrupt(nowNanos);
+        handOvers.leaveCorrupt(assignments.advice(), work, nowNanos);
         var desired = assignments.desired();
         if (desired.isPresent()) {
             desired.get().sequencedValues().forEach(splitter::prepare);
@@ -121,12 +119,11 @@ final class ActionExecutor {
     /// @return completes when every transfer has succeeded or failed
     CompletableFuture<Void> handOverAll() {
         leaving = true;
-        return handOvers.all();
+        return handOvers.all(assignments.advice());
     }
 
     /// Drops the state of unassigned partitions, which would otherwise accumulate.
     private void forgetOthers(SequencedMap<PartitionId, Desired> desired) {
-        handOvers.forgetOthers(desired.keySet());
         work.forgetOthers(desired.keySet());
         joins.forgetOthers(desired.keySet());
         splitter.forgetOthers(desired.sequencedValues());
@@ -149,22 +146,20 @@ final class ActionExecutor {
     private void carryOut(List<Action> actions, long nowNanos) {
         Set<PartitionId> made = made(actions);
         replicas.prepare(made);
-        int transfers = 0;
+        List<Action.TransferLeadership> transfers = new ArrayList<>();
         for (Action action : actions) {
             boolean now =
                     switch (action) {
-                        case Action.TransferLeadership(PartitionId partition, var _) ->
-                                handOvers.hasLedLongEnough(partition, nowNanos)
-                                        && ++transfers <= TRANSFERS_PER_ROUND_MAX;
                         case Action.StartInitial(Partition partition, var _) ->
                                 made.contains(partition.id());
                         case Action.Join(Partition partition) -> made.contains(partition.id());
                         default -> true;
                     };
             if (now) {
-                carryOut(action, nowNanos);
+                carryOut(action, transfers);
             }
         }
+        handOvers.round(transfers, assignments.advice(), work, nowNanos);
     }
 
     /// The replicas to create in this round, limited by count and memory. Logs those that do not
@@ -192,7 +187,7 @@ final class ActionExecutor {
                 .collect(Collectors.toSet());
     }
 
-    private void carryOut(Action action, long nowNanos) {
+    private void carryOut(Action action, List<Action.TransferLeadership> transfers) {
         switch (action) {
             case Action.StartInitial(Partition partition, boolean leads) ->
                     memberships.found(partition, leads);
@@ -200,8 +195,7 @@ final class ActionExecutor {
             case Action.Remove(PartitionId partition) -> remove(partition);
             case Action.ChangeMembers(PartitionId partition, List<ReplicaId> members) ->
                     memberships.change(partition, members);
-            case Action.TransferLeadership(PartitionId partition, ReplicaId to) ->
-                    transfer(partition, to, nowNanos);
+            case Action.TransferLeadership transfer -> transfers.add(transfer);
             case Action.Split(PartitionId partition, SplitCommand command) ->
                     splitter.begin(partition, command);
             case Action.Merge(PartitionId partition, MergeCommand command) ->
@@ -295,33 +289,6 @@ final class ActionExecutor {
         Replica replica = replicas.get(partition);
         if (replica != null) {
             order.accept(replica);
-        }
-    }
-
-    private void transfer(PartitionId partition, ReplicaId to, long nowNanos) {
-        if (handOvers.hasPaused(partition, nowNanos)) {
-            work.begin(partition, replica -> handOvers.begin(replica, to, nowNanos));
-        }
-    }
-
-    /// A corrupt replica keeps replicating but must not lead, because it cannot serve reads.
-    /// Leadership cannot be transferred during a membership change, which never ends if the new
-    /// member needs a snapshot from here, so the leader resigns in that case.
-    private void handOverCorrupt(long nowNanos) {
-        for (Replica replica : replicas.all()) {
-            PartitionId partition = replica.partition();
-            Optional<ReplicaId> successor =
-                    replica.quarantine().isPresent()
-                            ? handOvers.successor(replica)
-                            : Optional.empty();
-            if (successor.isPresent()
-                    && work.isInFlight(partition)
-                    && handOvers.hasPaused(partition, nowNanos)) {
-                LOG.info("partition {}: the damaged leader resigns to abort its action", partition);
-                replica.log().resign();
-            } else {
-                successor.ifPresent(to -> transfer(partition, to, nowNanos));
-            }
         }
     }
 }

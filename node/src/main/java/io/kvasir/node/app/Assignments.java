@@ -11,6 +11,7 @@ import io.kvasir.node.assignment.Desired;
 import io.kvasir.node.assignment.MergeCommand;
 import io.kvasir.node.assignment.Origin;
 import io.kvasir.node.assignment.SplitCommand;
+import io.kvasir.node.assignment.TransferSchedule.Advice;
 import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.proto.ClusterCodec;
@@ -18,6 +19,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Assignment;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.internal.v1.TableRulesOrder;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,8 +88,14 @@ final class Assignments {
         }
     }
 
+    /// Leaders are among these, so that a node whose disk hangs can still give leadership away.
     private static HeartbeatResponse withoutVolatileFields(HeartbeatResponse response) {
-        return response.toBuilder()
+        HeartbeatResponse.Builder lasting = response.toBuilder();
+        for (Assignment.Builder each : lasting.getAssignmentsBuilderList()) {
+            each.clearPreferredLeader().getPartitionBuilder().clearLeader();
+        }
+        return lasting.clearAvoidedNodes()
+                .clearStrainedNodes()
                 .clearVersion()
                 .clearUnderReplicated()
                 .clearNowMs()
@@ -117,6 +126,25 @@ final class Assignments {
             desired.put(each.partition().id(), each);
         }
         return Optional.of(desired);
+    }
+
+    synchronized Advice advice() {
+        HeartbeatResponse response = fresh == null ? empty() : fresh;
+        return new Advice(
+                ids(response.getAvoidedNodesList()), ids(response.getStrainedNodesList()));
+    }
+
+    private static Set<NodeId> ids(List<String> names) {
+        return names.stream().map(NodeId::new).collect(Collectors.toSet());
+    }
+
+    /// The first few nodes after `self`, in a ring of those that share a partition with it.
+    List<NodeId> peers(NodeId self, int most) {
+        return nodes.keySet().stream()
+                .filter(each -> !each.equals(self))
+                .sorted(Comparator.comparing(each -> each.compareTo(self) < 0))
+                .limit(most)
+                .toList();
     }
 
     /// The partitions that this node reported but that have been merged into others.

@@ -188,6 +188,11 @@ final class DataDirectory implements AutoCloseable {
         return raft(root);
     }
 
+    /// A file without meaning, whose syncs are timed.
+    Path syncProbe() {
+        return root.resolve("sync-probe");
+    }
+
     /// A number persisted by an earlier run, such as a port.
     Optional<Integer> remembered(String name) {
         return Optional.ofNullable(identity.getProperty(name)).map(Integer::parseInt);

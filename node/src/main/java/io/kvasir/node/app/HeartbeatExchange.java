@@ -10,9 +10,11 @@ import io.kvasir.node.scrub.Scrubber;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
+import io.kvasir.proto.internal.v1.NodeDelays;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.tls.ServerTls;
+import java.util.function.Supplier;
 
 /// The content of a node's heartbeats. It builds a report from the node's components, and hands the
 /// control plane's response to them.
@@ -28,6 +30,7 @@ final class HeartbeatExchange {
     private final DiskSpace disk;
     private final ServerTls tls;
     private final InspectionService inspection;
+    private final Supplier<NodeDelays> delays;
 
     HeartbeatExchange(
             Node node,
@@ -40,7 +43,8 @@ final class HeartbeatExchange {
             Assignments assignments,
             DiskSpace disk,
             ServerTls tls,
-            InspectionService inspection) {
+            InspectionService inspection,
+            Supplier<NodeDelays> delays) {
         this.node = node;
         this.replicas = replicas;
         this.indexes = indexes;
@@ -52,6 +56,7 @@ final class HeartbeatExchange {
         this.disk = disk;
         this.tls = tls;
         this.inspection = inspection;
+        this.delays = delays;
     }
 
     void reportTo(ControlPlaneLink link) {
@@ -77,6 +82,7 @@ final class HeartbeatExchange {
                         .setDiskFreeBytes(disk.freeBytes())
                         .setTls(tls.status())
                         .setServer(inspection.server())
+                        .setDelays(delays.get())
                         .setReplicasRoom(replicas.replicaCapacity());
         CpuLoad.MACHINE.recent().ifPresent(report::setCpuLoad);
         membership.report(report);

@@ -150,4 +150,15 @@ final class NodeMetrics {
     private long waiting() {
         return replicas.all().stream().mapToLong(each -> each.proposer().waiting()).sum();
     }
+
+    static void bind(MeterRegistry registry, DelayProbes probes) {
+        Gauge.builder("kvasir.node.delay", () -> probes.syncNanos() / 1e9)
+                .tag("cause", "syncs")
+                .baseUnit("seconds")
+                .register(registry);
+        Gauge.builder("kvasir.node.delay", () -> probes.pauseNanos() / 1e9)
+                .tag("cause", "pauses")
+                .baseUnit("seconds")
+                .register(registry);
+    }
 }

@@ -34,6 +34,7 @@ import io.kvasir.node.store.rocksdb.Reclaimer;
 import io.kvasir.node.store.rocksdb.RocksMetrics;
 import io.kvasir.node.store.rocksdb.RocksNodeStore;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
+import io.kvasir.proto.internal.v1.NodeDelays;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.replication.log.Burst;
 import io.kvasir.replication.ratis.OwnAddress;
@@ -58,6 +59,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -103,6 +105,7 @@ public final class StorageNode implements AutoCloseable {
     private final Closing parts = new Closing();
     private final NodeThreads threads = new NodeThreads(parts, this::loopFailed);
     private final HeartbeatLoop heartbeats = new HeartbeatLoop(threads);
+    private final DelayProbes probes = new DelayProbes(System::nanoTime);
     private final PrometheusMeterRegistry registry;
     private final ServerTls tls;
     private final InspectionService inspection;
@@ -118,6 +121,7 @@ public final class StorageNode implements AutoCloseable {
     private final ClusterMembership membership;
     private final CapacityMeters capacity;
     private final ActionExecutor executor;
+    private final TransferService transfers;
     private final RpcServer rpc;
     private final AdminServer admin;
     private final int raftPort;
@@ -256,14 +260,15 @@ public final class StorageNode implements AutoCloseable {
             executor = executor(hooks);
             guardDisk(rocks);
             replicas.openStored();
-            rpc = rpc(directory, network, lookups, hooks);
+            transfers = parts.add(transfers(hooks));
+            rpc = rpc(directory, network, lookups);
             directory.remember(STORAGE_PORT, rpc.port());
             admin = parts.add(admin());
             inspection.listensOn(config.host(), rpc.port(), admin.port());
             exchange = exchange();
             heartbeats.start(config.timing().heartbeat(), reporter(hooks), this::reconcile);
             heartbeats.awaitFirstReport();
-            startLoops();
+            startLoops(directory);
             rpc.setServing(true);
             logAddresses();
         } catch (RuntimeException | IOException e) {
@@ -309,7 +314,30 @@ public final class StorageNode implements AutoCloseable {
                 assignments,
                 disk,
                 tls,
-                inspection);
+                inspection,
+                this::delays);
+    }
+
+    private NodeDelays delays() {
+        return probes.report()
+                .setRequestMicros(replicas.pacer().meanLatencyNanos() / 1000)
+                .setCopying(
+                        transfers.isSending()
+                                || replicas.all().stream().anyMatch(each -> each.copiedBytes() > 0))
+                .setStopping(leaving)
+                .setAvoided(assignments.advice().avoided().contains(id()))
+                .build();
+    }
+
+    private void startProbes(Path syncFile) {
+        NodeMetrics.bind(registry, probes);
+        threads.every(threads.loop("pause-probe-"), DelayProbes.TICK, probes::tick);
+        threads.every(
+                threads.loop("ping-"),
+                DelayProbes.PING_PAUSE,
+                () -> probes.ping(assignments.peers(id(), DelayProbes.PEERS_MAX), leaders::ping));
+        threads.every(
+                threads.loop("sync-probe-"), DelayProbes.SYNC_PAUSE, () -> probes.sync(syncFile));
     }
 
     /// A node without a control plane sends no reports, and gets its assignments through [#assign].
@@ -371,7 +399,7 @@ public final class StorageNode implements AutoCloseable {
         Executor merging = threads.interruptible("merge-");
         return new ActionExecutor(
                 new Reconciler(self, hooks.forgotten()),
-                new LeadershipTransfers(self, replicas, hooks.moveSteps()),
+                new LeadershipTransfers(self, replicas, hooks.moveSteps(), heartbeats::reportSoon),
                 replicas,
                 assignments,
                 threads.pool("order-", 1),
@@ -428,16 +456,13 @@ public final class StorageNode implements AutoCloseable {
         return assignments.node(node).map(Node::storageAddress);
     }
 
-    private RpcServer rpc(
-            DataDirectory directory, NetworkThreads network, Executor lookups, Hooks hooks) {
+    private TransferService transfers(Hooks hooks) {
+        return new TransferService(
+                replicas, membership.cluster(), config.copyBytesPerSecond(), hooks.mergeSteps());
+    }
+
+    private RpcServer rpc(DataDirectory directory, NetworkThreads network, Executor lookups) {
         DiskReads reads = new DiskReads(lookups, threads.elastic("store-read-", PAGE_THREADS));
-        TransferService transfers =
-                parts.add(
-                        new TransferService(
-                                replicas,
-                                membership.cluster(),
-                                config.copyBytesPerSecond(),
-                                hooks.mergeSteps()));
         StorageService storage =
                 new StorageService(
                         replicas,
@@ -506,7 +531,8 @@ public final class StorageNode implements AutoCloseable {
         return configured == 0 ? directory.remembered(name).orElse(0) : configured;
     }
 
-    private void startLoops() {
+    private void startLoops(DataDirectory directory) {
+        startProbes(directory.syncProbe());
         ScheduledExecutorService sweeps = threads.loop("token-sweep-");
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepTokens);
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepStrays);
@@ -580,6 +606,7 @@ public final class StorageNode implements AutoCloseable {
     /// bounded; partitions that were not transferred in time hold an election.
     public void handOver() {
         leaving = true;
+        heartbeats.reportSoon();
         try {
             executor.handOverAll().get(HAND_OVER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

@@ -48,6 +48,10 @@ public final class BackgroundPacer implements AutoCloseable {
     private final Timers timers;
     private final LongAdder requests = new LongAdder();
     private final LongAdder slow = new LongAdder();
+    private final LongAdder timed = new LongAdder();
+    private final LongAdder timedNanos = new LongAdder();
+    private long meanNanos;
+    private long meanSinceNanos;
     private long updatedNanos;
     private double share = 1;
     private volatile boolean closed;
@@ -57,14 +61,27 @@ public final class BackgroundPacer implements AutoCloseable {
         this.nanos = nanos;
         this.timers = timers;
         this.updatedNanos = nanos.getAsLong();
+        this.meanSinceNanos = updatedNanos;
     }
 
     /// Records the latency of a client's request for single items.
     public void observe(long latencyNanos) {
         requests.increment();
+        timed.increment();
+        timedNanos.add(latencyNanos);
         if (latencyNanos > SLOW_NANOS) {
             slow.increment();
         }
+    }
+
+    /// The mean of the latencies since an earlier call, at least half a second ago; 0 for none.
+    public synchronized long meanLatencyNanos() {
+        long now = nanos.getAsLong();
+        if (now - meanSinceNanos >= 5 * INTERVAL_NANOS) {
+            meanSinceNanos = now;
+            meanNanos = timedNanos.sumThenReset() / Math.max(1, timed.sumThenReset());
+        }
+        return meanNanos;
     }
 
     public synchronized double share(Priority priority) {

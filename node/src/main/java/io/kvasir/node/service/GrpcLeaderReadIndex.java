@@ -4,8 +4,13 @@ import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyspaceId;
@@ -101,6 +106,36 @@ public final class GrpcLeaderReadIndex implements LeaderReadIndex, AutoCloseable
                                             .setVersion(version)
                                             .build());
         }
+    }
+
+    /// Calls a node's health service, which every release has.
+    public CompletableFuture<Status> ping(NodeId node) {
+        Optional<ManagedChannel> channel = addresses.apply(node).map(this::connection);
+        if (channel.isEmpty()) {
+            return CompletableFuture.completedFuture(Status.NOT_FOUND);
+        }
+        CompletableFuture<Status> status = new CompletableFuture<>();
+        Futures.addCallback(
+                HealthGrpc.newFutureStub(channel.get())
+                        .withDeadlineAfter(1, TimeUnit.SECONDS)
+                        .check(HealthCheckRequest.getDefaultInstance()),
+                new FutureCallback<HealthCheckResponse>() {
+                    @Override
+                    public void onSuccess(HealthCheckResponse response) {
+                        status.complete(Status.OK);
+                    }
+
+                    @Override
+                    public void onFailure(Throwable failure) {
+                        // Otherwise gRPC's backoff would fail other calls after the node is back.
+                        if (channel.get().getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+                            channel.get().enterIdle();
+                        }
+                        status.complete(Status.fromThrowable(failure));
+                    }
+                },
+                MoreExecutors.directExecutor());
+        return status;
     }
 
     private synchronized ManagedChannel connection(String address) {

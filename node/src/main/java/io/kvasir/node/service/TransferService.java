@@ -68,6 +68,10 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
         this.merges = new SealedExport(replicas, mergeSteps);
     }
 
+    public boolean isSending() {
+        return places.availablePermits() < COPIES_MAX;
+    }
+
     @Override
     public void passFence(PassFenceRequest request, StreamObserver<PassFenceResponse> observer) {
         if (rejectIfOtherCluster(request.getCluster(), observer)) {

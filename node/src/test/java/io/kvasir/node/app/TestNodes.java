@@ -46,6 +46,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,6 +87,8 @@ final class TestNodes implements AutoCloseable {
 
     /// The disks that replace the real one, by node, for its next start.
     final Map<String, DiskSpace> disks = new HashMap<>();
+    /// The nodes that later assignments list as avoided.
+    final Set<String> avoided = new HashSet<>();
 
     /// 0 if the cluster has no id.
     private long cluster;
@@ -296,6 +299,7 @@ final class TestNodes implements AutoCloseable {
 
     private HeartbeatResponse.Builder respond() {
         return HeartbeatResponse.newBuilder()
+                .addAllAvoidedNodes(avoided)
                 .setCluster(cluster)
                 .setLevel(cluster == 0 ? 0 : Level.OF_BUILD.value());
     }

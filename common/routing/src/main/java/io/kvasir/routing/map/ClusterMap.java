@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable snapshot of tables, partitions and nodes at one version. A partition may appear
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// space.
 public final class ClusterMap {
     public static final ClusterMap EMPTY =
-            new ClusterMap(0, 0, new LinkedHashMap<>(), null, null, new LinkedHashMap<>());
+            new ClusterMap(
+                    0, 0, new LinkedHashMap<>(), null, null, new LinkedHashMap<>(), Set.of());
 
     private final long cluster;
     private final long version;
@@ -41,6 +44,7 @@ public final class ClusterMap {
     private final @Nullable PartitionMap published;
 
     private final SequencedMap<NodeId, Node> nodes;
+    private final Set<NodeId> avoided;
 
     /// Built lazily. A race is harmless, because every thread builds the same map.
     private volatile @Nullable Map<PartitionId, Partition> byId;
@@ -54,13 +58,15 @@ public final class ClusterMap {
             SequencedMap<TableName, Table> tables,
             @Nullable PartitionMap partitions,
             @Nullable PartitionMap published,
-            SequencedMap<NodeId, Node> nodes) {
+            SequencedMap<NodeId, Node> nodes,
+            Set<NodeId> avoided) {
         this.cluster = cluster;
         this.version = version;
         this.tables = Collections.unmodifiableSequencedMap(tables);
         this.partitions = partitions;
         this.published = published;
         this.nodes = Collections.unmodifiableSequencedMap(nodes);
+        this.avoided = avoided;
     }
 
     /// The cluster id, as sent in messages; 0 if unknown.
@@ -105,6 +111,11 @@ public final class ClusterMap {
 
     public Optional<Node> node(NodeId id) {
         return Optional.ofNullable(nodes.get(id));
+    }
+
+    /// Whether the control plane reports the node as slow or stopping.
+    public boolean isAvoided(NodeId node) {
+        return avoided.contains(node);
     }
 
     public Collection<Node> nodes() {
@@ -191,7 +202,13 @@ public final class ClusterMap {
                                 partitions,
                                 changed.stream().filter(each -> !isAhead(each)).toList());
         return new ClusterMap(
-                update.getCluster(), update.getVersion(), newTables, tiled, newPublished, newNodes);
+                update.getCluster(),
+                update.getVersion(),
+                newTables,
+                tiled,
+                newPublished,
+                newNodes,
+                update.getAvoidedNodesList().stream().map(NodeId::new).collect(Collectors.toSet()));
     }
 
     private static @Nullable PartitionMap replaced(
@@ -227,7 +244,8 @@ public final class ClusterMap {
                 new LinkedHashMap<>(tables),
                 PartitionMap.of(Tiling.replace(present.partitions(), newer)),
                 published,
-                new LinkedHashMap<>(nodes));
+                new LinkedHashMap<>(nodes),
+                avoided);
     }
 
     /// This map with a table as the control plane's leader just described it.
@@ -235,7 +253,7 @@ public final class ClusterMap {
         LinkedHashMap<TableName, Table> more = new LinkedHashMap<>(tables);
         more.put(table.name(), table);
         return new ClusterMap(
-                cluster, version, more, partitions, published, new LinkedHashMap<>(nodes));
+                cluster, version, more, partitions, published, new LinkedHashMap<>(nodes), avoided);
     }
 
     /// This map without a table that the control plane's leader reports as deleted.
@@ -243,7 +261,13 @@ public final class ClusterMap {
         LinkedHashMap<TableName, Table> fewer = new LinkedHashMap<>(tables);
         fewer.remove(table);
         return new ClusterMap(
-                cluster, version, fewer, partitions, published, new LinkedHashMap<>(nodes));
+                cluster,
+                version,
+                fewer,
+                partitions,
+                published,
+                new LinkedHashMap<>(nodes),
+                avoided);
     }
 
     /// Whether both maps have the same version and content.
@@ -253,6 +277,7 @@ public final class ClusterMap {
                 && isComplete() == other.isComplete()
                 && tables.equals(other.tables)
                 && nodes.equals(other.nodes)
+                && avoided.equals(other.avoided)
                 && partitions().equals(other.partitions())
                 && list(published).equals(list(other.published));
     }
@@ -264,6 +289,7 @@ public final class ClusterMap {
         tables.values().forEach(table -> update.addTables(ClusterCodec.toWire(table)));
         list(published).forEach(partition -> update.addPartitions(ClusterCodec.toWire(partition)));
         nodes.values().forEach(node -> update.addNodes(ClusterCodec.toWire(node)));
+        avoided.forEach(node -> update.addAvoidedNodes(node.value()));
         return update.build();
     }
 

@@ -146,8 +146,8 @@ public final class NodeConnection {
         channel.shutdown();
     }
 
-    NodeLoad load(boolean near, boolean lagging) {
-        return new NodeLoad(inFlight.get(), latencyNanos, near, lagging || isAvoided());
+    NodeLoad load(boolean near, boolean lagging, boolean slow) {
+        return new NodeLoad(inFlight.get(), latencyNanos, near, lagging || isAvoided(), slow);
     }
 
     private void observe(CallResult<?> result, long startNanos, long nowNanos, boolean waits) {

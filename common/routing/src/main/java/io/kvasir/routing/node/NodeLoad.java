@@ -6,7 +6,9 @@ package io.kvasir.routing.node;
 /// @param latencyNanos the smoothed latency of recent responses; 0 if there are none
 /// @param near the node is in the caller's zone, or zones are unknown
 /// @param avoided the node recently failed or reported lag
-public record NodeLoad(int inFlight, double latencyNanos, boolean near, boolean avoided) {
+/// @param slow the control plane reports the node as slow or stopping
+public record NodeLoad(
+        int inFlight, double latencyNanos, boolean near, boolean avoided, boolean slow) {
     /// The estimated wait of one more request.
     double cost() {
         return (inFlight + 1) * (latencyNanos + 1);

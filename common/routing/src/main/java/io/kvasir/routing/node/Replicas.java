@@ -65,14 +65,16 @@ public final class Replicas {
 
     /// The best replica for an eventual read.
     public Optional<NodeConnection> any(Partition partition) {
-        List<NodeConnection> held = connections(cache.map(), partition);
+        ClusterMap map = cache.map();
+        List<NodeConnection> held = connections(map, partition);
         if (held.isEmpty()) {
             return Optional.empty();
         }
         List<NodeLoad> loads = new ArrayList<>(held.size());
         for (NodeConnection connection : held) {
             boolean near = zone.isEmpty() || zone.equals(connection.node().zone());
-            loads.add(connection.load(near, lags.test(partition.id(), connection.node().id())));
+            NodeId node = connection.node().id();
+            loads.add(connection.load(near, lags.test(partition.id(), node), map.isAvoided(node)));
         }
         return Optional.of(held.get(TargetChoice.choose(loads, random)));
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// The power-of-two-choices selection of a replica for an eventual read. It prefers replicas that
-/// are not avoided, then local ones, and takes the less loaded of two random candidates. The
-/// randomness keeps callers from herding to one replica. Pure.
+/// are not avoided, then those that are not slow, then local ones, and takes the less loaded of two
+/// random candidates. The randomness keeps callers from herding to one replica. Pure.
 public final class TargetChoice {
     private TargetChoice() {}
 
@@ -27,6 +27,6 @@ public final class TargetChoice {
     }
 
     private static int tier(NodeLoad load) {
-        return (load.avoided() ? 2 : 0) + (load.near() ? 0 : 1);
+        return (load.avoided() ? 4 : 0) + (load.slow() ? 2 : 0) + (load.near() ? 0 : 1);
     }
 }

@@ -34,7 +34,14 @@ class TargetChoiceTest {
         assertThat(TargetChoice.choose(List.of(load(0, true, true)), RANDOM)).isZero();
     }
 
+    @Test
+    void usesASlowLocalReplicaOnlyIfNoOtherResponds() {
+        NodeLoad slow = new NodeLoad(0, 1, true, false, true);
+        assertThat(TargetChoice.choose(List.of(slow, load(90, false, false)), RANDOM)).isEqualTo(1);
+        assertThat(TargetChoice.choose(List.of(slow, load(0, true, true)), RANDOM)).isZero();
+    }
+
     private static NodeLoad load(int inFlight, boolean near, boolean avoided) {
-        return new NodeLoad(inFlight, 1_000_000, near, avoided);
+        return new NodeLoad(inFlight, 1_000_000, near, avoided, false);
     }
 }

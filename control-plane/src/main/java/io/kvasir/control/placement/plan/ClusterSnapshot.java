@@ -52,6 +52,13 @@ public record ClusterSnapshot(
         return observed.health(node, nowNanos, silenceMax);
     }
 
+    /// The preferred leader, unless it is avoided or dead. The preference outlasts either.
+    public Optional<NodeId> wantedLeader(PartitionEntry entry) {
+        return entry.preferredLeader()
+                .filter(node -> !observed.avoided().contains(node))
+                .filter(node -> health(node) != NodeHealth.DEAD);
+    }
+
     /// The live nodes, ordered by id.
     public List<Node> aliveNodes() {
         return state.nodes().values().stream()

@@ -210,8 +210,13 @@ public final class Overview {
     /// The nodes that should lead: those of the leader zone, or all placeable ones if it has none.
     public List<Node> leaderNodes() {
         String zone = snapshot.leaderZone();
-        List<Node> preferred = placeable.stream().filter(node -> node.zone().equals(zone)).toList();
-        return zone.isEmpty() || preferred.isEmpty() ? placeable : preferred;
+        List<Node> able = placeable.stream().filter(node -> !isAvoided(node.id())).toList();
+        List<Node> preferred = able.stream().filter(node -> node.zone().equals(zone)).toList();
+        return zone.isEmpty() || preferred.isEmpty() ? able : preferred;
+    }
+
+    public boolean isAvoided(NodeId node) {
+        return snapshot.observed().avoided().contains(node);
     }
 
     public NodeHealth health(NodeId node) {
@@ -316,12 +321,15 @@ public final class Overview {
         return bytes;
     }
 
-    /// Whether the node may receive a rebalancing move. Excludes nodes that are short of disk and
-    /// those that the partition recently left.
+    /// Whether the node may receive a rebalancing move. Excludes nodes that are short of disk or
+    /// avoided, and those that the partition recently left.
     public boolean mayBalanceTo(NodeId node, PartitionEntry entry) {
         @Nullable NodeView standing = standings.get(node);
         boolean isScarce = standing != null && diskFreeShare(standing.node()) < diskFreeShareMin;
-        return !isScarce && mayReceive(node, entry) && !entry.hasLeft(node, snapshot.now());
+        return !isScarce
+                && !isAvoided(node)
+                && mayReceive(node, entry)
+                && !entry.hasLeft(node, snapshot.now());
     }
 
     private double diskFreeShare(Node node) {

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// examines only the first few per zone, regardless of cluster size.
 public final class Targets {
     private static final Comparator<Place> EMPTIEST_FIRST =
-            Comparator.comparingInt(Place::replicas).thenComparing(place -> place.node().id());
+            Comparator.comparing(Place::avoided)
+                    .thenComparingInt(Place::replicas)
+                    .thenComparing(place -> place.node().id());
 
     private final Plan.Draft draft;
     private final boolean stretched;
@@ -27,21 +29,27 @@ public final class Targets {
     /// The nodes that accept no more replicas for now.
     private final TreeMap<String, List<Node>> busyByZone = new TreeMap<>();
 
-    /// @param capacity how many more replicas fit; at least one
-    private record Place(Node node, int replicas, int capacity) {}
+    /// @param avoided it comes last, but a slow replica is better than none
+    /// @param capacity how many more replicas fit
+    private record Place(Node node, boolean avoided, int replicas, int capacity) {}
 
     public Targets(Overview overview, Plan.Draft draft) {
         this.draft = draft;
         this.stretched = overview.snapshot().zones().isStretched();
         for (Node node : overview.placeableNodes()) {
             int replicas = overview.snapshot().state().replicasOn(node.id());
-            add(node, replicas, overview.replicaCapacity(node.id()));
+            add(
+                    new Place(
+                            node,
+                            overview.isAvoided(node.id()),
+                            replicas,
+                            overview.replicaCapacity(node.id())));
         }
     }
 
-    private void add(Node node, int replicas, int capacity) {
-        if (capacity > 0) {
-            zone(node.zone()).add(new Place(node, replicas, capacity));
+    private void add(Place place) {
+        if (place.capacity() > 0) {
+            zone(place.node().zone()).add(place);
         }
     }
 
@@ -102,7 +110,7 @@ public final class Targets {
             return Optional.empty();
         }
         zone(place.node().zone()).remove(place);
-        add(place.node(), place.replicas() + 1, place.capacity() - 1);
+        add(new Place(place.node(), place.avoided(), place.replicas() + 1, place.capacity() - 1));
         return Optional.of(place.node());
     }
 

@@ -142,7 +142,14 @@ public final class PlanExplainer {
         } else {
             seen.entry()
                     .preferredLeader()
-                    .ifPresent(wanted -> reasons.add("leader: node " + wanted + " will take over"));
+                    .ifPresent(wanted ->
+                            reasons.add(
+                                    "leader: node "
+                                            + wanted
+                                            + " will take over"
+                                            + (overview.isAvoided(wanted)
+                                                    ? " once it is no longer slow or stopping"
+                                                    : "")));
         }
         if (seen.leader() != null) {
             reasons.add(

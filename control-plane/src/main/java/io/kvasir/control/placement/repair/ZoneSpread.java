@@ -59,7 +59,9 @@ public final class ZoneSpread {
                 targets.takeIn(
                         zone -> !isIn(zone, entry),
                         moves::mayReceive,
-                        node -> overview.mayReceive(node.id(), entry));
+                        node ->
+                                !overview.isAvoided(node.id())
+                                        && overview.mayReceive(node.id(), entry));
         if (to.isEmpty()) {
             draft.reject(
                     entry.id(),

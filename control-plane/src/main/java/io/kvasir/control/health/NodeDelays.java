@@ -1,0 +1,27 @@
+package io.kvasir.control.health;
+
+import io.kvasir.model.cluster.NodeId;
+import java.time.Duration;
+import java.util.Map;
+
+/// The delays that a node measured in the last second, and the circumstances that may explain them.
+///
+/// @param syncMicros the time to sync a small write
+/// @param pauseMicros the mean wait that pauses of its process cause for a request
+/// @param requestMicros the mean latency of its requests for single items; 0 if there were none
+/// @param peerMicros how much longer than at best each of a few peers took to respond to it
+/// @param copying whether it sends or receives a snapshot
+/// @param avoided whether the last response that it got listed it as avoided
+public record NodeDelays(
+        long syncMicros,
+        long pauseMicros,
+        long requestMicros,
+        Map<NodeId, Long> peerMicros,
+        Duration uptime,
+        boolean copying,
+        boolean stopping,
+        boolean avoided) {
+    public NodeDelays {
+        peerMicros = Map.copyOf(peerMicros);
+    }
+}

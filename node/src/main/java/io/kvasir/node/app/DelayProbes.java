@@ -1,0 +1,168 @@
+package io.kvasir.node.app;
+
+import io.grpc.Status;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.proto.internal.v1.NodeDelays;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The measurements by which the control plane finds slow nodes (decision 50). They are probes of a
+/// fixed size, so that nodes compare whatever their load, and also while they lead nothing.
+final class DelayProbes {
+    static final Duration TICK = Duration.ofMillis(50);
+    static final Duration SYNC_PAUSE = Duration.ofMillis(500);
+    static final Duration PING_PAUSE = Duration.ofMillis(250);
+
+    /// The number of peers that get one ping in each second.
+    static final int PEERS_MAX = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DelayProbes.class);
+    private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long UNREACHABLE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /// A peer's best round trip rises by this much with each ping, so that a longer route comes to
+    /// count as distance.
+    private static final long DRIFT_NANOS = 100_000;
+
+    private final LongSupplier nanos;
+    private final long startedNanos;
+    private final Map<NodeId, Peer> peers = new HashMap<>();
+    private final Mean pauses = new Mean();
+    private final Mean syncs = new Mean();
+    private long tickedNanos;
+    private @Nullable Long syncingSinceNanos;
+    private int pings;
+
+    /// A weighted mean over the last completed window of about a second.
+    private static final class Mean {
+        private long sinceNanos;
+        private double sum;
+        private long weights;
+        private long last;
+
+        void add(long value, long weight, long nowNanos) {
+            sum += (double) value * weight;
+            weights += weight;
+            if (nowNanos - sinceNanos >= WINDOW_NANOS * 0.9 || sinceNanos == 0) {
+                last = (long) (sum / weights);
+                sum = 0;
+                weights = 0;
+                sinceNanos = nowNanos;
+            }
+        }
+    }
+
+    private static final class Peer {
+        final Mean excess = new Mean();
+        long bestNanos = Long.MAX_VALUE - DRIFT_NANOS;
+        @Nullable Long unreachableNanos;
+    }
+
+    DelayProbes(LongSupplier nanos) {
+        this.nanos = nanos;
+        this.startedNanos = nanos.getAsLong();
+        this.tickedNanos = startedNanos;
+    }
+
+    /// Call after each pause of `TICK`. A late call shows that the process stood still, and a
+    /// request that arrived meanwhile waited half of that time on average.
+    synchronized void tick() {
+        long now = nanos.getAsLong();
+        long elapsed = Math.max(1, now - tickedNanos);
+        double late = Math.max(0, elapsed - TICK.toNanos());
+        pauses.add((long) (late / 2 * late / elapsed), elapsed, now);
+        tickedNanos = now;
+    }
+
+    /// Times one sync of the file. A disk that fails is left to the log and the store.
+    void sync(Path file) {
+        timeSync(() -> {
+            try (RandomAccessFile probe = new RandomAccessFile(file.toFile(), "rw")) {
+                probe.writeLong(nanos.getAsLong());
+                probe.getChannel().force(false);
+            } catch (IOException e) {
+                LOG.debug("cannot probe the disk", e);
+            }
+        });
+    }
+
+    void timeSync(Runnable sync) {
+        long begun = nanos.getAsLong();
+        synchronized (this) {
+            syncingSinceNanos = begun;
+        }
+        sync.run();
+        synchronized (this) {
+            long now = nanos.getAsLong();
+            syncingSinceNanos = null;
+            syncs.add(now - begun, 1, now);
+        }
+    }
+
+    /// Pings the next of the peers, without waiting. A peer that is down is not slow, and is left
+    /// alone for a while.
+    void ping(List<NodeId> watched, Function<NodeId, CompletableFuture<Status>> ping) {
+        long begun = nanos.getAsLong();
+        NodeId node;
+        Peer peer;
+        synchronized (this) {
+            peers.keySet().retainAll(watched);
+            if (watched.isEmpty()) {
+                return;
+            }
+            node = watched.get(Math.floorMod(pings++, watched.size()));
+            peer = peers.computeIfAbsent(node, _ -> new Peer());
+            if (peer.unreachableNanos != null
+                    && begun - peer.unreachableNanos < UNREACHABLE_NANOS) {
+                return;
+            }
+        }
+        var _ = ping.apply(node).thenAccept(status -> pinged(peer, status, begun));
+    }
+
+    private synchronized void pinged(Peer peer, Status status, long begunNanos) {
+        long now = nanos.getAsLong();
+        boolean isUp = status.isOk() || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+        peer.unreachableNanos = isUp ? null : now;
+        if (isUp) {
+            peer.bestNanos = Math.min(now - begunNanos, peer.bestNanos + DRIFT_NANOS);
+            peer.excess.add(now - begunNanos - peer.bestNanos, 1, now);
+        }
+    }
+
+    /// The mean time of a sync, or the age of one that hangs.
+    synchronized long syncNanos() {
+        long now = nanos.getAsLong();
+        return Math.max(syncs.last, now - Objects.requireNonNullElse(syncingSinceNanos, now));
+    }
+
+    synchronized long pauseNanos() {
+        return pauses.last;
+    }
+
+    synchronized NodeDelays.Builder report() {
+        NodeDelays.Builder report =
+                NodeDelays.newBuilder()
+                        .setSyncMicros(syncNanos() / 1000)
+                        .setPauseMicros(pauseNanos() / 1000)
+                        .setUptimeMs((nanos.getAsLong() - startedNanos) / 1_000_000);
+        peers.forEach((node, peer) -> {
+            if (peer.unreachableNanos == null) {
+                report.putPeerMicros(node.value(), peer.excess.last / 1000);
+            }
+        });
+        return report;
+    }
+}

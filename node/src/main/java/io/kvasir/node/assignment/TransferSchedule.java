@@ -1,0 +1,188 @@
+package io.kvasir.node.assignment;
+
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.node.assignment.Action.TransferLeadership;
+import io.kvasir.replication.Member;
+import io.kvasir.replication.ReplicaStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The choice of the leaderships that a node gives away now, and of their successors. A partition
+/// accepts no writes during a transfer, and a new leader starts with cold caches, so leadership
+/// moves one partition at a time. Only a node that is avoided hurries. Thread-safe.
+public final class TransferSchedule {
+    /// The pause between a partition's transfers. Each consecutive failure may block writes for
+    /// about a second, and doubles it.
+    private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private static final long HURRIED_PAUSE_NANOS = Duration.ofMillis(500).toNanos();
+    private static final int DOUBLINGS_MAX = 4;
+    private static final int HURRIED_MAX = 32;
+
+    /// The minimum time to lead, within which the control plane's advice may still prefer a node
+    /// that is stopping.
+    private static final long LED_NANOS_MIN = Duration.ofSeconds(2).toNanos();
+
+    /// The wait after the transfer of a partition with load, until reports show its effect.
+    private static final long SETTLE_NANOS = Duration.ofMillis(1500).toNanos();
+
+    /// A node that is strained may be merely far from its followers, so the wait for it ends.
+    private static final long STRAINED_NANOS_MAX = Duration.ofSeconds(10).toNanos();
+
+    /// A partition with fewer capacity units per second is idle.
+    private static final double IDLE_UNITS = 1;
+
+    /// The control plane's advice on nodes.
+    ///
+    /// @param avoided those that are slow or stopping
+    /// @param strained those whose requests are slow just now
+    public record Advice(Set<NodeId> avoided, Set<NodeId> strained) {}
+
+    /// A partition that this node leads.
+    ///
+    /// @param units its load in capacity units per second
+    /// @param busy whether another action is in flight, which excludes a transfer
+    public record Led(PartitionId partition, ReplicaStatus status, double units, boolean busy) {}
+
+    private record LastTransfer(long begunNanos, int failures) {}
+
+    private record LeadingSince(long term, long sinceNanos) {}
+
+    private final ReplicaId self;
+    private final Map<PartitionId, LastTransfer> last = new HashMap<>();
+    private final Map<PartitionId, LeadingSince> since = new HashMap<>();
+    private final Set<PartitionId> inFlight = new HashSet<>();
+
+    /// How often each node was the first choice of a successor.
+    private final Map<NodeId, Integer> chosen = new HashMap<>();
+
+    /// When each node was last given a partition with load.
+    private final Map<NodeId, Long> loadedNanos = new HashMap<>();
+
+    public TransferSchedule(ReplicaId self) {
+        this.self = self;
+    }
+
+    /// The transfers to begin now. Call in every round.
+    ///
+    /// @param preferred the transfers that the assignments ask for
+    public synchronized List<TransferLeadership> due(
+            List<Led> led, List<TransferLeadership> preferred, Advice advice, long nowNanos) {
+        note(led, nowNanos);
+        Comparator<Led> leastBusyFirst = Comparator.comparingDouble(Led::units);
+        if (advice.avoided().contains(self.node())) {
+            return hurried(
+                    led.stream().sorted(leastBusyFirst.reversed()).toList(), advice, nowNanos);
+        }
+        chosen.clear();
+        if (!inFlight.isEmpty()) {
+            return List.of();
+        }
+        Map<PartitionId, TransferLeadership> wanted =
+                preferred.stream()
+                        .collect(Collectors.toMap(TransferLeadership::partition, each -> each));
+        for (Led each : led.stream().sorted(leastBusyFirst).toList()) {
+            TransferLeadership transfer = wanted.get(each.partition());
+            if (transfer != null && isDue(each, transfer.to().node(), advice, nowNanos)) {
+                if (each.units() >= IDLE_UNITS) {
+                    loadedNanos.put(transfer.to().node(), nowNanos);
+                }
+                return List.of(transfer);
+            }
+        }
+        return List.of();
+    }
+
+    private void note(List<Led> led, long nowNanos) {
+        since.keySet().retainAll(led.stream().map(Led::partition).collect(Collectors.toSet()));
+        for (Led each : led) {
+            long term = each.status().leadership().term();
+            since.merge(
+                    each.partition(),
+                    new LeadingSince(term, nowNanos),
+                    (before, now) -> before.term() == term ? before : now);
+        }
+        last.values()
+                .removeIf(one -> nowNanos - one.begunNanos() > PAUSE_NANOS << (DOUBLINGS_MAX + 1));
+        loadedNanos.values().removeIf(at -> nowNanos - at >= STRAINED_NANOS_MAX);
+    }
+
+    private boolean isDue(Led led, NodeId to, Advice advice, long nowNanos) {
+        LeadingSince leading = since.get(led.partition());
+        Long loaded = loadedNanos.get(to);
+        return !led.busy()
+                && leading != null
+                && nowNanos - leading.sinceNanos() >= LED_NANOS_MIN
+                && hasPaused(led.partition(), nowNanos)
+                && (loaded == null
+                        || (nowNanos - loaded >= SETTLE_NANOS && !advice.strained().contains(to)));
+    }
+
+    private List<TransferLeadership> hurried(List<Led> led, Advice advice, long nowNanos) {
+        List<TransferLeadership> due = new ArrayList<>();
+        for (Led each : led) {
+            if (inFlight.size() + due.size() < HURRIED_MAX
+                    && !each.busy()
+                    && hasPaused(each.partition(), HURRIED_PAUSE_NANOS, nowNanos)) {
+                successors(each.status(), advice).stream()
+                        .filter(to -> !advice.avoided().contains(to.node()))
+                        .findFirst()
+                        .ifPresent(to -> due.add(new TransferLeadership(each.partition(), to)));
+            }
+        }
+        return due;
+    }
+
+    /// Whether the backoff after the partition's last transfer has elapsed.
+    public synchronized boolean hasPaused(PartitionId partition, long nowNanos) {
+        return hasPaused(partition, PAUSE_NANOS, nowNanos);
+    }
+
+    private boolean hasPaused(PartitionId partition, long pauseNanos, long nowNanos) {
+        LastTransfer one = last.get(partition);
+        return one == null
+                || nowNanos - one.begunNanos()
+                        >= pauseNanos << Math.min(one.failures(), DOUBLINGS_MAX);
+    }
+
+    /// The members that could lead immediately, the best first. Successive calls take turns among
+    /// the nodes. Empty if this replica does not lead.
+    public synchronized List<ReplicaId> successors(ReplicaStatus status, Advice advice) {
+        List<ReplicaId> successors =
+                status.members().stream()
+                        .map(Member::replica)
+                        .filter(each -> !each.equals(self) && Reconciler.isCaughtUp(each, status))
+                        .sorted(
+                                Comparator.comparing((ReplicaId each) ->
+                                                advice.avoided().contains(each.node()))
+                                        .thenComparing(each -> chosen.getOrDefault(each.node(), 0)))
+                        .toList();
+        if (!successors.isEmpty()) {
+            chosen.merge(successors.getFirst().node(), 1, Integer::sum);
+        }
+        return successors;
+    }
+
+    public synchronized void begun(PartitionId partition, long nowNanos) {
+        inFlight.add(partition);
+        last.compute(
+                partition,
+                (_, one) -> new LastTransfer(nowNanos, one == null ? 0 : one.failures()));
+    }
+
+    public synchronized void ended(PartitionId partition, boolean done) {
+        inFlight.remove(partition);
+        last.computeIfPresent(
+                partition,
+                (_, one) -> new LastTransfer(one.begunNanos(), done ? 0 : one.failures() + 1));
+    }
+}
