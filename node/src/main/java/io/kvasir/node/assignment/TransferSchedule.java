@@ -1,5 +1,6 @@
 package io.kvasir.node.assignment;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
@@ -134,7 +135,7 @@ public final class TransferSchedule {
                     && !each.busy()
                     && hasPaused(each.partition(), HURRIED_PAUSE_NANOS, nowNanos)) {
                 successors(each.status(), advice).stream()
-                        .filter(to -> !advice.avoided().contains(to.node()))
+                        .filter(to -> isFit(to, each.status(), advice))
                         .findFirst()
                         .ifPresent(to -> due.add(new TransferLeadership(each.partition(), to)));
             }
@@ -162,14 +163,20 @@ public final class TransferSchedule {
                         .map(Member::replica)
                         .filter(each -> !each.equals(self) && Reconciler.isCaughtUp(each, status))
                         .sorted(
-                                Comparator.comparing((ReplicaId each) ->
-                                                advice.avoided().contains(each.node()))
+                                Comparator.comparing(
+                                                (ReplicaId each) -> !isFit(each, status, advice))
                                         .thenComparing(each -> chosen.getOrDefault(each.node(), 0)))
                         .toList();
         if (!successors.isEmpty()) {
             chosen.merge(successors.getFirst().node(), 1, Integer::sum);
         }
         return successors;
+    }
+
+    /// Whether a successor would keep the leadership.
+    private static boolean isFit(ReplicaId successor, ReplicaStatus status, Advice advice) {
+        return !advice.avoided().contains(successor.node())
+                && !status.disk(successor).isAtLeast(DiskPressure.FULL);
     }
 
     public synchronized void begun(PartitionId partition, long nowNanos) {

@@ -87,6 +87,7 @@ final class TestNodes implements AutoCloseable {
 
     /// The disks that replace the real one, by node, for its next start.
     final Map<String, DiskSpace> disks = new HashMap<>();
+
     /// The nodes that later assignments list as avoided.
     final Set<String> avoided = new HashSet<>();
 

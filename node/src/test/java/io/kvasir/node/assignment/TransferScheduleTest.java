@@ -5,12 +5,16 @@ import static io.kvasir.node.assignment.ThreeMembers.B;
 import static io.kvasir.node.assignment.ThreeMembers.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.assignment.Action.TransferLeadership;
 import io.kvasir.node.assignment.TransferSchedule.Advice;
 import io.kvasir.node.assignment.TransferSchedule.Led;
+import io.kvasir.replication.FollowerProgress;
+import io.kvasir.replication.ReplicaStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -101,6 +105,19 @@ class TransferScheduleTest {
         assertThat(round(0, new Advice(Set.of(A.node(), B.node()), Set.of())))
                 .extracting(TransferLeadership::to)
                 .containsExactly(C, C);
+    }
+
+    /// A node with a full disk would hand the leadership straight back.
+    @Test
+    void aSlowNodeGivesNothingToAFullOne() {
+        ReplicaStatus sound = ThreeMembers.leading(10, 10);
+        var followers = new LinkedHashMap<>(sound.followers());
+        followers.replaceAll((_, _) -> new FollowerProgress(10, 0, false, DiskPressure.FULL));
+        var status =
+                new ReplicaStatus(
+                        sound.leadership(), sound.role(), 10, 10, sound.members(), followers, 0);
+        led.add(new Led(new PartitionId(1), status, 0, false));
+        assertThat(round(0, new Advice(Set.of(A.node()), Set.of()))).isEmpty();
     }
 
     /// Each attempt may block the partition's writers for a second.
