@@ -55,6 +55,7 @@ controlPlane:
   tolerations: []
   priorityClassName: ""
   topologySpreadConstraints: []
+  # `hold-level: true` keeps an upgrade reversible until you finalize it. Recommended: README.md.
   settings: {}
 
 nodes:

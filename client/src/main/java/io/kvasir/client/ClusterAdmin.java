@@ -11,6 +11,8 @@ import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.DescribeZonesRequest;
 import io.kvasir.proto.v1.Diagnostics;
+import io.kvasir.proto.v1.FinalizeUpgradeRequest;
+import io.kvasir.proto.v1.FinalizeUpgradeResponse;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.ListHotKeysRequest;
@@ -175,6 +177,14 @@ public final class ClusterAdmin {
     public List<Long> scrub(List<Long> partitions) {
         var request = ScrubPartitionsRequest.newBuilder().addAllPartitions(partitions).build();
         return calls.call(MaintenanceGrpc.getScrubPartitionsMethod(), request).getPartitionsList();
+    }
+
+    /// Raises a held cluster level, after which no server can be rolled back. Fails while a server
+    /// runs an older version or is down.
+    public FinalizeUpgradeResponse finalizeUpgrade() {
+        return calls.call(
+                MaintenanceGrpc.getFinalizeUpgradeMethod(),
+                FinalizeUpgradeRequest.getDefaultInstance());
     }
 
     /// Previews or performs the recovery of control planes that have lost their state.

@@ -9,7 +9,8 @@ import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ClusterGrpc;
-import io.kvasir.proto.v1.OperationResponse;
+import io.kvasir.proto.v1.FinalizeUpgradeRequest;
+import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.Partition;
 import io.kvasir.proto.v1.PartitionStatus;
 import io.kvasir.proto.v1.SplitPartitionRequest;
@@ -27,8 +28,8 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /// A rolling upgrade, under load, of a cluster that started on another build. Servers switch to
-/// this build one by one, in an order that mixes old and new versions in every role, and some roll
-/// back while that is still allowed. After a failed step the remaining steps are skipped.
+/// this build one by one, in an order that mixes old and new versions in every role. While the
+/// level is held, all roll back and upgrade again. After a failed step the rest is skipped.
 public final class Upgrade {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
@@ -79,6 +80,7 @@ public final class Upgrade {
             nodesBeforeControlPlanes();
             backAgain();
             controlPlanesBeforeTheLastNode();
+            allBackAndForth();
             toTheEnd();
         } catch (StepFailed e) {
             cluster.all().forEach(server -> launchWith(server, after));
@@ -111,19 +113,37 @@ public final class Upgrade {
             change(control, after);
         }
         if (rises()) {
-            step("the level", Duration.ZERO, this::stayedLow);
+            String old = cluster.nodes().getFirst().name();
+            step("the level", Duration.ZERO, () -> stayedLow(old));
+            step("finalization", Duration.ZERO, () -> notFinalized(old));
+        }
+    }
+
+    private void allBackAndForth() throws InterruptedException, StepFailed {
+        changeAll(after);
+        if (first.equals(Level.FIRST)) {
+            return; // It cannot be held.
+        }
+        lead(cluster.nodes().getFirst());
+        if (rises()) {
+            step("the level", Duration.ZERO, () -> stayedLow("is held"));
+        }
+        changeAll(before);
+        lead(cluster.nodes().getLast());
+        changeAll(after);
+    }
+
+    private void changeAll(Build to) throws InterruptedException, StepFailed {
+        for (ServerProcess server : cluster.all()) {
+            change(server, to);
         }
     }
 
     private void toTheEnd() throws InterruptedException, StepFailed {
-        change(cluster.nodes().getFirst(), after);
         if (rises()) {
             step("the level", Duration.ZERO, this::risen);
             rejects(cluster.nodes().getFirst());
             rejects(leadingControlPlane());
-        }
-        for (ServerProcess router : cluster.routers()) {
-            change(router, after);
         }
     }
 
@@ -188,7 +208,10 @@ public final class Upgrade {
                 });
     }
 
-    private static void launchWith(ServerProcess server, Build build) {
+    private void launchWith(ServerProcess server, Build build) {
+        if (server.role() == Role.CONTROL_PLANE) {
+            server.change("hold-level", Optional.of("true").filter(_ -> build.equals(after)));
+        }
         server.launchWith(server.launch().withBuild(build));
     }
 
@@ -235,7 +258,7 @@ public final class Upgrade {
     }
 
     /// Sends a command, and retries it if it is rejected.
-    private <Q> void command(MethodDescriptor<Q, OperationResponse> method, Q request) {
+    private <Q> void command(MethodDescriptor<Q, ?> method, Q request) {
         try {
             var _ = watch.command(method, request);
         } catch (RequestFailedException e) {
@@ -279,16 +302,26 @@ public final class Upgrade {
         return watch.last().stream().flatMap(now -> now.getLevelWaitsForList().stream()).toList();
     }
 
-    private String stayedLow() throws InterruptedException {
-        String old = cluster.nodes().getFirst().name();
+    private String stayedLow(String reason) throws InterruptedException {
         awaited(
-                () -> levelWaitsFor().stream().anyMatch(each -> each.contains(old)),
+                () -> levelWaitsFor().stream().anyMatch(each -> each.contains(reason)),
                 () -> rejection = "it is " + watch.level() + " and waits for " + levelWaitsFor(),
-                "it does not wait for " + old);
+                "no reason has '" + reason + "'");
         if (!watch.level().equals(first)) {
             throw new IllegalStateException("it is " + watch.level() + " and was " + first);
         }
         return "stays at " + first + " for " + levelWaitsFor();
+    }
+
+    private void finalizeUpgrade() {
+        command(
+                MaintenanceGrpc.getFinalizeUpgradeMethod(),
+                FinalizeUpgradeRequest.getDefaultInstance());
+    }
+
+    private String notFinalized(String old) throws InterruptedException {
+        awaited(() -> rejection.contains(old), this::finalizeUpgrade, "no rejection names " + old);
+        return "is rejected: " + rejection;
     }
 
     private String risen() throws InterruptedException {
@@ -296,7 +329,7 @@ public final class Upgrade {
                 () ->
                         watch.level().equals(Level.OF_BUILD)
                                 && cluster.nodes().stream().allMatch(this::knows),
-                () -> rejection = "it is " + watch.level() + " and waits for " + levelWaitsFor(),
+                this::finalizeUpgrade,
                 "not all servers reached the new feature version");
         return "rose from " + first + " to " + Level.OF_BUILD;
     }

@@ -8,12 +8,14 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.proto.v1.ControlPlaneMember;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.NodeStatus;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.proto.v1.TlsStatus;
+import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.json.JsonObject;
 import java.util.LinkedHashMap;
@@ -55,6 +57,32 @@ public final class ClusterCommand {
             watching.show(screen, () -> show(client, output));
         }
         return 0;
+    }
+
+    @Command(
+            name = "finalize-upgrade",
+            description = "Raise a held cluster level. After that, no server can be rolled back.",
+            mixinStandardHelpOptions = true)
+    int finalizeUpgrade(@Mixin Connection connection) {
+        try (KvasirClient client = connection.open()) {
+            try {
+                int level = client.admin().finalizeUpgrade().getLevel();
+                screen.out().println("the cluster is at level " + level);
+                return 0;
+            } catch (KvasirException e) {
+                if (e.code() != ErrorCode.UNSUPPORTED) {
+                    throw e;
+                }
+            }
+            // An older router or leader lacks the method, so it cannot name the servers.
+            List<String> older =
+                    client.admin().health().getServersList().stream()
+                            .filter(server -> !server.getVersion().equals(ProcessRecord.VERSION))
+                            .map(server -> server.getRole() + " " + server.getId())
+                            .toList();
+            screen.err().println("error: first upgrade " + older + " to " + ProcessRecord.VERSION);
+            return 1;
+        }
     }
 
     /// Empty if the servers' release has no health check.

@@ -146,6 +146,7 @@ final class ElasticCluster implements AutoCloseable {
                             Optional.empty(),
                             Optional.empty(),
                             ZonePolicy.NONE,
+                            false,
                             false));
         }
         for (String name : NODES) {

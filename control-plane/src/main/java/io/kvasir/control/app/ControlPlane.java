@@ -238,7 +238,8 @@ public final class ControlPlane implements AutoCloseable {
                         console,
                         () -> parts.replication().isStored(GroupId.CONTROL_PLANE),
                         parts.tls()::status,
-                        parts.servers().own()::server);
+                        parts.servers().own()::server,
+                        config.holdLevel());
         RpcServer rpc =
                 closing.add(
                         RpcServer.start(
@@ -329,7 +330,11 @@ public final class ControlPlane implements AutoCloseable {
                                         .addAllServers(parts.servers().list())
                                         .build(),
                         System::nanoTime);
-        parts.servers().listRouters(parts.routers()::routers, parts.routers()::problems);
+        parts.servers()
+                .listRouters(
+                        parts.routers()::routers,
+                        () -> parts.routers().below(Level.OF_BUILD),
+                        parts.routers()::problems);
         return new Console(
                 parts.gate(),
                 documents,
@@ -413,6 +418,7 @@ public final class ControlPlane implements AutoCloseable {
         closing.add(
                 MemberRepair.start(
                         parts.config().id(),
+                        parts.config().holdLevel(),
                         parts.peers(),
                         parts.log(),
                         parts.client(),

@@ -32,6 +32,7 @@ import java.util.Optional;
 /// @param users the users file; if present, the console requires a login
 /// @param auditFile receives the console's denials; empty for standard error
 /// @param consoleData whether the console may access items although there are no users
+/// @param holdLevel whether the cluster level rises only on an operator's command
 public record ControlPlaneConfig(
         String id,
         String host,
@@ -52,7 +53,8 @@ public record ControlPlaneConfig(
         Optional<Path> users,
         Optional<Path> auditFile,
         ZonePolicy zones,
-        boolean consoleData) {
+        boolean consoleData,
+        boolean holdLevel) {
     static final int MEMBERS_MAX = 7;
     private static final int ACTIONS_PER_ROUND_MAX = 64;
     private static final int UNITS_MAX = 1_000_000_000;
@@ -125,6 +127,7 @@ public record ControlPlaneConfig(
                 Optional.empty(),
                 Optional.empty(),
                 ZonePolicy.NONE,
+                false,
                 false);
     }
 
@@ -157,7 +160,8 @@ public record ControlPlaneConfig(
                 settings.optionalPath("audit-file"),
                 new ZonePolicy(
                         settings.list("regions", List.of()), settings.text("leader-zone", "")),
-                settings.flag("console-data", false));
+                settings.flag("console-data", false),
+                settings.flag("hold-level", false));
     }
 
     private static ElasticLimits elastic(Settings settings) {

@@ -1,6 +1,7 @@
 package io.kvasir.control.app;
 
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
+import io.kvasir.control.health.ControlPlanePoll;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.cluster.ClusterId;
@@ -14,9 +15,9 @@ import io.kvasir.replication.ReplicatedLog;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
@@ -34,6 +35,7 @@ final class MemberRepair implements AutoCloseable {
     private static final long STARTUP_PERIOD_MILLIS = 20;
 
     private final String self;
+    private final boolean holdsLevel;
     private final List<Peer> peers;
     private final ReplicatedLog log;
     private final PeerClient client;
@@ -44,12 +46,14 @@ final class MemberRepair implements AutoCloseable {
 
     private MemberRepair(
             String self,
+            boolean holdsLevel,
             List<Peer> peers,
             ReplicatedLog log,
             PeerClient client,
             LiveCluster cluster,
             BiConsumer<String, Optional<IdentifyResponse>> listener) {
         this.self = self;
+        this.holdsLevel = holdsLevel;
         this.peers = peers;
         this.log = log;
         this.client = client;
@@ -59,12 +63,14 @@ final class MemberRepair implements AutoCloseable {
 
     static MemberRepair start(
             String self,
+            boolean holdsLevel,
             List<Peer> peers,
             ReplicatedLog log,
             PeerClient client,
             LiveCluster cluster,
             BiConsumer<String, Optional<IdentifyResponse>> listener) {
-        MemberRepair repair = new MemberRepair(self, peers, log, client, cluster, listener);
+        MemberRepair repair =
+                new MemberRepair(self, holdsLevel, peers, log, client, cluster, listener);
         repair.thread.start();
         return repair;
     }
@@ -86,7 +92,9 @@ final class MemberRepair implements AutoCloseable {
     }
 
     private void round() throws InterruptedException {
-        Map<String, Optional<Level>> levels = new TreeMap<>();
+        long startNanos = cluster.nowNanos();
+        SortedMap<String, Optional<Level>> levels = new TreeMap<>();
+        List<String> holders = new ArrayList<>(holdsLevel ? List.of(self) : List.of());
         for (Peer peer : peers) {
             if (peer.id().equals(self)) {
                 levels.put(self, Optional.of(Level.OF_BUILD));
@@ -95,6 +103,7 @@ final class MemberRepair implements AutoCloseable {
             Optional<IdentifyResponse> response = client.identify(peer);
             listener.accept(peer.id(), response);
             levels.put(peer.id(), response.map(known -> Level.ofWire(known.getLevel())));
+            response.filter(IdentifyResponse::getHoldsLevel).ifPresent(_ -> holders.add(peer.id()));
             if (response.isEmpty() || isIncompatible(peer, response.get())) {
                 continue;
             }
@@ -105,7 +114,7 @@ final class MemberRepair implements AutoCloseable {
                 change(wanted.get());
             }
         }
-        cluster.recordControlPlaneLevels(levels);
+        cluster.recordControlPlanes(new ControlPlanePoll(levels, holders, startNanos));
     }
 
     /// Whether the peer must not join: it belongs to another cluster, or its build does not support

@@ -36,6 +36,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
     private final BooleanSupplier stored;
     private final Supplier<TlsStatus> tls;
     private final Supplier<ServerInfo> server;
+    private final boolean holdsLevel;
     private volatile List<Member> initialMembers = List.of();
 
     /// @param stored whether this member has a stored group; its log knows the members only once
@@ -47,7 +48,9 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
             Console console,
             BooleanSupplier stored,
             Supplier<TlsStatus> tls,
-            Supplier<ServerInfo> server) {
+            Supplier<ServerInfo> server,
+            boolean holdsLevel) {
+        this.holdsLevel = holdsLevel;
         this.server = server;
         this.self = self;
         this.log = log;
@@ -82,6 +85,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
                         .setTls(tls.get())
                         .setServer(server.get())
                         .setLevel(Level.OF_BUILD.value())
+                        .setHoldsLevel(holdsLevel)
                         .setCluster(stateMachine.state().id().map(ClusterId::value).orElse(0L));
         for (Member member : known.isEmpty() ? initialMembers : known) {
             response.addMembers(member.replica().toString());

@@ -1,15 +1,12 @@
 package io.kvasir.control.health;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -20,7 +17,7 @@ public final class Observed {
     private final TreePMap<NodeId, NodeReport> reports;
     private final TreePMap<NodeId, ClockReading> promptClocks;
     private final TreePMap<PartitionId, GroupReport> groups;
-    private final SortedMap<String, Optional<Level>> controlPlanes;
+    private final ControlPlanePoll controlPlanes;
     private final SlowNodes slowNodes;
     private final TreePSet<NodeId> avoided;
 
@@ -29,7 +26,7 @@ public final class Observed {
             TreePMap<NodeId, NodeReport> reports,
             TreePMap<NodeId, ClockReading> promptClocks,
             TreePMap<PartitionId, GroupReport> groups,
-            SortedMap<String, Optional<Level>> controlPlanes,
+            ControlPlanePoll controlPlanes,
             SlowNodes slowNodes,
             TreePSet<NodeId> avoided) {
         this.slowNodes = slowNodes;
@@ -50,7 +47,7 @@ public final class Observed {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
-                TreePMap.empty(),
+                ControlPlanePoll.NONE,
                 SlowNodes.NONE,
                 TreePSet.empty());
     }
@@ -122,21 +119,12 @@ public final class Observed {
                 .orElse(promptClocks);
     }
 
-    /// @param levels the level that each control plane supports; empty if it is unreachable
-    public Observed withControlPlanes(Map<String, Optional<Level>> levels) {
-        return new Observed(
-                sinceNanos,
-                reports,
-                promptClocks,
-                groups,
-                TreePMap.from(levels),
-                slowNodes,
-                avoided);
+    public Observed withControlPlanes(ControlPlanePoll poll) {
+        return new Observed(sinceNanos, reports, promptClocks, groups, poll, slowNodes, avoided);
     }
 
-    /// The level that each control plane supports, absent for unreachable ones. The map is empty
-    /// until they have been polled.
-    public SortedMap<String, Optional<Level>> controlPlanes() {
+    /// Has no levels until the control planes have been polled.
+    public ControlPlanePoll controlPlanes() {
         return controlPlanes;
     }
 

@@ -21,11 +21,22 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
         waitsFor = List.copyOf(waitsFor);
     }
 
+    /// The upgrade that happens by itself: none while the level is held.
     public static LevelUpgrade of(ClusterSnapshot snapshot) {
+        LevelUpgrade possible = ignoringHold(snapshot);
+        if (snapshot.levelHolders().isEmpty()) {
+            return possible;
+        }
+        List<String> waitsFor = new ArrayList<>(possible.waitsFor());
+        waitsFor.add("it is held until `kvasir cluster finalize-upgrade`");
+        return new LevelUpgrade(snapshot.state().level(), waitsFor);
+    }
+
+    public static LevelUpgrade ignoringHold(ClusterSnapshot snapshot) {
         Level present = snapshot.state().level();
         Level to = Level.OF_BUILD;
         List<String> waitsFor = new ArrayList<>();
-        Map<String, Optional<Level>> controlPlanes = snapshot.observed().controlPlanes();
+        Map<String, Optional<Level>> controlPlanes = snapshot.observed().controlPlanes().levels();
         if (controlPlanes.isEmpty()) {
             to = present;
             waitsFor.add("the control planes have not been queried yet");

@@ -1,16 +1,14 @@
 package io.kvasir.control.reconcile;
 
+import io.kvasir.control.health.ControlPlanePoll;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.ClusterState;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.replication.Leadership;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -66,9 +64,8 @@ public final class LiveCluster {
         observed.updateAndGet(known -> known.with(report));
     }
 
-    /// @param levels the level that each control plane supports; empty if it is unreachable
-    public void recordControlPlaneLevels(Map<String, Optional<Level>> levels) {
-        observed.updateAndGet(known -> known.withControlPlanes(levels));
+    public void recordControlPlanes(ControlPlanePoll poll) {
+        observed.updateAndGet(known -> known.withControlPlanes(poll));
     }
 
     /// Renews the verdict on slow nodes.

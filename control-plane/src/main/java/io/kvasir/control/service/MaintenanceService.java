@@ -4,10 +4,16 @@ import io.grpc.stub.StreamObserver;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.reconcile.LiveCluster;
+import io.kvasir.control.state.Command;
 import io.kvasir.control.verdict.ClusterHealth;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.DescribeZonesRequest;
 import io.kvasir.proto.v1.Diagnostics;
+import io.kvasir.proto.v1.FinalizeUpgradeRequest;
+import io.kvasir.proto.v1.FinalizeUpgradeResponse;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.MaintenanceGrpc;
@@ -19,10 +25,15 @@ import io.kvasir.proto.v1.ScrubPartitionsRequest;
 import io.kvasir.proto.v1.ScrubPartitionsResponse;
 import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.Zones;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /// The kvasir.v1.Maintenance service.
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
+    private static final Duration REPORTS_WAIT_MAX = Duration.ofSeconds(30);
+    private static final Duration REPORTS_POLL = Duration.ofMillis(50);
+
     private final LiveCluster cluster;
     private final LeaderGate gate;
     private final CommandLog commands;
@@ -97,6 +108,32 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         asLeader(
                 reply,
                 () -> cluster.scrubs().request(cluster.snapshot(), request.getPartitionsList()));
+    }
+
+    @Override
+    public void finalizeUpgrade(
+            FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> reply) {
+        asLeader(reply, this::raiseLevel);
+    }
+
+    private FinalizeUpgradeResponse raiseLevel() throws InterruptedException {
+        long requestedNanos = cluster.nowNanos();
+        while (!cluster.snapshot().state().level().has(Level.OF_BUILD)) {
+            gate.requireLeading();
+            if (cluster.nowNanos() - requestedNanos > REPORTS_WAIT_MAX.toNanos()) {
+                throw new RequestFailedException(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "not all servers reported within " + REPORTS_WAIT_MAX.toSeconds() + " s");
+            }
+            Optional<Command> raise =
+                    Finalization.of(cluster.snapshot(), servers.olderRouters(), requestedNanos);
+            if (raise.isPresent()) {
+                Calls.run(commands, gate, raise.get());
+            } else {
+                Thread.sleep(REPORTS_POLL);
+            }
+        }
+        return FinalizeUpgradeResponse.newBuilder().setLevel(Level.OF_BUILD.value()).build();
     }
 
     /// A deposed leader receives no heartbeats, and would take all nodes for dead.

@@ -41,6 +41,7 @@ public final class Servers {
     private final ChannelCredentials credentials;
     private final Map<String, ServerInfo> peers = new ConcurrentHashMap<>();
     private volatile Supplier<List<ServerInfo>> routers = List::of;
+    private volatile Supplier<List<String>> olderRouters = List::of;
     private volatile Supplier<Collection<HealthProblem>> problems = List::of;
 
     public Servers(
@@ -62,11 +63,19 @@ public final class Servers {
         return heartbeats;
     }
 
-    /// Sets the source of the connected routers, and of the problems that they report.
+    /// Sets the source of the connected routers, of those with an older build, and of the problems
+    /// that they report.
     public void listRouters(
-            Supplier<List<ServerInfo>> connected, Supplier<Collection<HealthProblem>> reported) {
+            Supplier<List<ServerInfo>> connected,
+            Supplier<List<String>> older,
+            Supplier<Collection<HealthProblem>> reported) {
         routers = connected;
+        olderRouters = older;
         problems = reported;
+    }
+
+    List<String> olderRouters() {
+        return olderRouters.get();
     }
 
     /// The problems that routers and scrubs have found.

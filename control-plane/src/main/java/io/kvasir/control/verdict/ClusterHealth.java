@@ -64,6 +64,7 @@ public final class ClusterHealth {
         }
         health.checkRegions();
         health.checkStreams();
+        health.noteHeldLevel();
         health.problems.addAll(reported);
         return HealthReports.of(health.problems);
     }
@@ -79,7 +80,7 @@ public final class ClusterHealth {
         add(
                 "control-plane-down",
                 "control plane",
-                snapshot.observed().controlPlanes().entrySet().stream()
+                snapshot.observed().controlPlanes().levels().entrySet().stream()
                         .filter(each -> each.getValue().isEmpty())
                         .map(Map.Entry::getKey)
                         .toList(),
@@ -240,6 +241,21 @@ public final class ClusterHealth {
                 "with a gap in the stream, which recorded no changes",
                 "give its consumers the current items from a scan; then disable the stream and enable it again, or remove its tag "
                         + StreamGap.TAG);
+    }
+
+    /// A hold may last for days, so it leaves the verdict alone.
+    private void noteHeldLevel() {
+        if (!snapshot.levelHolders().isEmpty()) {
+            problems.add(
+                    HealthReports.notice(
+                            "level-held",
+                            "the cluster level is held at %s by %s"
+                                    .formatted(
+                                            snapshot.state().level(),
+                                            HealthReports.named(
+                                                    "control plane", snapshot.levelHolders())),
+                            "run `kvasir cluster finalize-upgrade` to keep this version, or roll back"));
+        }
     }
 
     private boolean sharesRegion(PartitionEntry entry) {

@@ -66,7 +66,8 @@ class PeersServiceTest {
                 null,
                 () -> stored,
                 TlsStatus::getDefaultInstance,
-                ServerInfo::getDefaultInstance);
+                ServerInfo::getDefaultInstance,
+                false);
     }
 
     private void identify(PeersService service) {

@@ -2,6 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.health.ControlPlanePoll;
 import io.kvasir.control.health.NodeCapacity;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.Observed;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,7 +76,12 @@ class ClusterHealthTest {
     @Test
     void reportsControlPlanesAndDisks() {
         require(
-                observed().withControlPlanes(Map.of("cp2", Optional.empty())),
+                observed()
+                        .withControlPlanes(
+                                new ControlPlanePoll(
+                                        new TreeMap<>(Map.of("cp2", Optional.empty())),
+                                        List.of(),
+                                        0)),
                 Verdict.DEGRADED,
                 "control-plane-down");
         require(

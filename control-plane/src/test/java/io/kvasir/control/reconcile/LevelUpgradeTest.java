@@ -2,13 +2,17 @@ package io.kvasir.control.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.health.ControlPlanePoll;
 import io.kvasir.control.health.NodeCapacity;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.ClusterState;
+import io.kvasir.control.state.Command;
 import io.kvasir.control.state.EntryStamp;
+import io.kvasir.control.state.Evaluator;
 import io.kvasir.control.state.StateRecord;
+import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
@@ -18,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class LevelUpgradeTest {
@@ -71,8 +76,28 @@ class LevelUpgradeTest {
         assertThat(rise(0).waitsFor()).hasSize(1);
     }
 
-    private void controlPlanes(Optional<Level> first, Optional<Level> second) {
-        observed = observed.withControlPlanes(Map.of("c1", first, "c2", second));
+    @Test
+    void oneControlPlaneHoldsTheLevelExceptInANewCluster() {
+        controlPlanes(NEW, NEW, "c2");
+        assertThat(rise(0)).isEqualTo(new LevelUpgrade(Level.OF_BUILD, List.of()));
+
+        state =
+                Evaluator.evaluate(
+                                state,
+                                new Command.RaiseLevel(Level.VECTOR_INDEXES, new ClusterId(7)))
+                        .after(state);
+
+        assertThat(rise(0).to()).isEqualTo(Level.VECTOR_INDEXES);
+        assertThat(rise(0).waitsFor()).singleElement().asString().contains("held");
+    }
+
+    private void controlPlanes(Optional<Level> first, Optional<Level> second, String... holders) {
+        observed =
+                observed.withControlPlanes(
+                        new ControlPlanePoll(
+                                new TreeMap<>(Map.of("c1", first, "c2", second)),
+                                List.of(holders),
+                                0));
     }
 
     private void node(String name, Level level) {

@@ -8,6 +8,8 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.DescribeZonesRequest;
 import io.kvasir.proto.v1.Diagnostics;
+import io.kvasir.proto.v1.FinalizeUpgradeRequest;
+import io.kvasir.proto.v1.FinalizeUpgradeResponse;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.MaintenanceGrpc;
@@ -133,6 +135,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public void scrubPartitions(
             ScrubPartitionsRequest request, StreamObserver<ScrubPartitionsResponse> observer) {
         pass(MaintenanceGrpc.getScrubPartitionsMethod(), request, observer);
+    }
+
+    @Override
+    public void finalizeUpgrade(
+            FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> observer) {
+        pass(MaintenanceGrpc.getFinalizeUpgradeMethod(), request, observer);
     }
 
     private <Q, R> void pass(MethodDescriptor<Q, R> method, Q request, StreamObserver<R> observer) {

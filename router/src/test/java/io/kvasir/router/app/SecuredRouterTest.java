@@ -155,6 +155,7 @@ class SecuredRouterTest {
             RecoverPartitions | kvasir:RecoverPartitions | |
             ScrubPartitions | kvasir:ScrubPartitions | |
             SetLeaderZone | kvasir:SetLeaderZone | |
+            FinalizeUpgrade | kvasir:FinalizeUpgrade | |
             WatchMap | kvasir:WatchMap | |
             ListOperations | kvasir:ListOperations | |
             SplitPartition | kvasir:SplitPartition | |

@@ -42,11 +42,12 @@ public final class Actions {
             UpdateTimeToLive WriteDataForReplication
             """;
     private static final String KVASIR =
-            """
+"""
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
             GetDiagnostics RecoverCluster RecoverPartitions ScrubPartitions SetLeaderZone
+            FinalizeUpgrade
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
-            """;
+""";
 
     /// Imports and exports need these on an archive's prefix.
     private static final String S3 = "GetObject PutObject";

@@ -7,6 +7,7 @@ import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.RulesReport;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.GlobalKey;
@@ -183,5 +184,13 @@ public record ClusterSnapshot(
     public Optional<GroupReport> group(PartitionId partition) {
         return observed.group(partition)
                 .filter(group -> health(group.leader()) == NodeHealth.ALIVE);
+    }
+
+    /// The control planes that keep the cluster level from rising by itself. One is enough. The
+    /// first level is never held, because a new or recovering cluster starts there.
+    public List<String> levelHolders() {
+        return state.level().equals(Level.FIRST) || state.level().has(Level.OF_BUILD)
+                ? List.of()
+                : observed.controlPlanes().holders();
     }
 }
