@@ -33,6 +33,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,7 @@ class MergingPlanTest {
     private int partitions = 6;
     private int initialPartitions;
     private boolean automatic = true;
+    private NodeCapacity capacity = NodeCapacity.UNKNOWN;
 
     @Test
     void mergesColdSmallNeighboursOneAtATimePerNode() {
@@ -69,6 +72,13 @@ class MergingPlanTest {
         bytes.put(new PartitionId(4), 60 * MEGABYTE);
         assertThat(merged()).containsExactly("p3+p4");
         bytes.put(new PartitionId(3), 5_100 * MEGABYTE);
+        assertThat(merged()).isEmpty();
+    }
+
+    @Test
+    void doesNotMergeOntoFullDisks() {
+        capacity =
+                new NodeCapacity(200 << 20, 40 << 20, OptionalInt.empty(), OptionalDouble.empty());
         assertThat(merged()).isEmpty();
     }
 
@@ -266,7 +276,7 @@ class MergingPlanTest {
             for (int i = 1; i <= partitions; i++) {
                 reports.add(report(node, i, replicas));
             }
-            observed = observed.with(NodeReport.of(node, now, reports, NodeCapacity.UNKNOWN));
+            observed = observed.with(NodeReport.of(node, now, reports, capacity));
         }
         return new ClusterSnapshot(state, observed, now, SILENCE_MAX, NOW);
     }
