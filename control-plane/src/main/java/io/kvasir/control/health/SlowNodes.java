@@ -26,6 +26,7 @@ public final class SlowNodes {
     private static final long DELAY_MICROS_MIN = 25_000;
 
     private static final int MEDIAN_FACTOR = 5;
+    private static final long STRAIN_MICROS_MIN = 5_000;
 
     /// A report with an outlier adds one to a node's score, and any other subtracts one. One long
     /// pause shows in two reports at most.
@@ -128,7 +129,7 @@ public final class SlowNodes {
         return slow;
     }
 
-    /// The nodes whose requests are outliers just now, so that more leaders should wait.
+    /// The nodes that have just started, or whose requests are slow. Busy leaders wait for them.
     public Set<NodeId> strained() {
         return strained;
     }
@@ -228,7 +229,9 @@ public final class SlowNodes {
                                 .filter(micros -> micros > 0)
                                 .toList());
         return all.entrySet().stream()
-                .filter(each -> each.getValue().requestMicros() > 2 * median + 5_000)
+                .filter(each ->
+                        each.getValue().requestMicros() > 2 * median + STRAIN_MICROS_MIN
+                                || each.getValue().uptime().compareTo(STARTING) < 0)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

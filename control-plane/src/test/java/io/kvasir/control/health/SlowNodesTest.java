@@ -190,5 +190,9 @@ class SlowNodesTest {
         first.request = 30_000;
         assertThat(after(1)).isEmpty();
         assertThat(observed.slowNodes().strained()).containsExactly(first.id);
+        first.request = 2_000;
+        machines.getLast().uptime = Duration.ZERO;
+        after(1);
+        assertThat(observed.slowNodes().strained()).containsExactly(machines.getLast().id);
     }
 }

@@ -45,7 +45,7 @@ public final class TransferSchedule {
     /// The control plane's advice on nodes.
     ///
     /// @param avoided those that are slow or stopping
-    /// @param strained those whose requests are slow just now
+    /// @param strained those that have just started, or whose requests are slow
     public record Advice(Set<NodeId> avoided, Set<NodeId> strained) {}
 
     /// A partition that this node leads.
@@ -69,6 +69,9 @@ public final class TransferSchedule {
     /// When each node was last given a partition with load.
     private final Map<NodeId, Long> loadedNanos = new HashMap<>();
 
+    /// Since when a partition with load has been waiting for each strained node.
+    private final Map<NodeId, Long> strainedNanos = new HashMap<>();
+
     public TransferSchedule(ReplicaId self) {
         this.self = self;
     }
@@ -79,6 +82,7 @@ public final class TransferSchedule {
     public synchronized List<TransferLeadership> due(
             List<Led> led, List<TransferLeadership> preferred, Advice advice, long nowNanos) {
         note(led, nowNanos);
+        strainedNanos.keySet().retainAll(advice.strained());
         Comparator<Led> leastBusyFirst = Comparator.comparingDouble(Led::units);
         if (advice.avoided().contains(self.node())) {
             return hurried(
@@ -96,6 +100,7 @@ public final class TransferSchedule {
             if (transfer != null && isDue(each, transfer.to().node(), advice, nowNanos)) {
                 if (each.units() >= IDLE_UNITS) {
                     loadedNanos.put(transfer.to().node(), nowNanos);
+                    strainedNanos.remove(transfer.to().node());
                 }
                 return List.of(transfer);
             }
@@ -114,18 +119,23 @@ public final class TransferSchedule {
         }
         last.values()
                 .removeIf(one -> nowNanos - one.begunNanos() > PAUSE_NANOS << (DOUBLINGS_MAX + 1));
-        loadedNanos.values().removeIf(at -> nowNanos - at >= STRAINED_NANOS_MAX);
+        loadedNanos.values().removeIf(at -> nowNanos - at >= SETTLE_NANOS);
     }
 
     private boolean isDue(Led led, NodeId to, Advice advice, long nowNanos) {
         LeadingSince leading = since.get(led.partition());
-        Long loaded = loadedNanos.get(to);
         return !led.busy()
                 && leading != null
                 && nowNanos - leading.sinceNanos() >= LED_NANOS_MIN
                 && hasPaused(led.partition(), nowNanos)
-                && (loaded == null
-                        || (nowNanos - loaded >= SETTLE_NANOS && !advice.strained().contains(to)));
+                && (led.units() < IDLE_UNITS || takesLoad(to, advice, nowNanos));
+    }
+
+    private boolean takesLoad(NodeId to, Advice advice, long nowNanos) {
+        return !loadedNanos.containsKey(to)
+                && (!advice.strained().contains(to)
+                        || nowNanos - strainedNanos.computeIfAbsent(to, _ -> nowNanos)
+                                >= STRAINED_NANOS_MAX);
     }
 
     private List<TransferLeadership> hurried(List<Led> led, Advice advice, long nowNanos) {

@@ -75,8 +75,20 @@ class TransferScheduleTest {
         assertThat(round(3_000, NONE)).isEmpty();
         assertThat(complete(round(4_000, NONE))).containsExactly(4L);
         Advice strained = new Advice(Set.of(), Set.of(B.node()));
-        assertThat(round(13_000, strained)).isEmpty();
-        assertThat(complete(round(14_000, strained))).containsExactly(1L);
+        assertThat(round(6_000, strained)).isEmpty();
+        assertThat(round(15_999, strained)).isEmpty();
+        assertThat(complete(round(16_000, strained))).containsExactly(1L);
+    }
+
+    @Test
+    void aNodeThatHasJustStartedGetsOnlyIdlePartitions() {
+        lead(1, 0);
+        lead(2, 100);
+        Advice starting = new Advice(Set.of(), Set.of(B.node()));
+        round(0, starting);
+        assertThat(complete(round(2_000, starting))).containsExactly(1L);
+        assertThat(round(3_000, starting)).isEmpty();
+        assertThat(complete(round(4_000, NONE))).containsExactly(2L);
     }
 
     @Test
