@@ -48,6 +48,10 @@ public interface ReplicatedLog {
     /// waiting for the election timeout. Best effort.
     default void campaign() {}
 
+    /// Opens the connection that an election needs to a member. Otherwise a process's first
+    /// election waits for handshakes and for its code to load. Best effort; does not block.
+    default void connectTo(ReplicaId member) {}
+
     /// The position of the last entry in the local log, committed or not.
     default LogPosition lastPosition() {
         return LogPosition.NONE;

@@ -37,10 +37,10 @@ final class DelayProbes {
     private static final long DRIFT_NANOS = 100_000;
 
     private final LongSupplier nanos;
-    private final long startedNanos;
     private final Map<NodeId, Peer> peers = new HashMap<>();
     private final Mean pauses = new Mean();
     private final Mean syncs = new Mean();
+    private @Nullable Long startedNanos;
     private long tickedNanos;
     private @Nullable Long syncingSinceNanos;
     private int pings;
@@ -72,14 +72,16 @@ final class DelayProbes {
 
     DelayProbes(LongSupplier nanos) {
         this.nanos = nanos;
-        this.startedNanos = nanos.getAsLong();
-        this.tickedNanos = startedNanos;
     }
 
-    /// Call after each pause of `TICK`. A late call shows that the process stood still, and a
-    /// request that arrived meanwhile waited half of that time on average.
+    /// Call after each pause of `TICK`, once the node serves. A late call shows that the process
+    /// stood still, and a request that arrived meanwhile waited half of that time on average.
     synchronized void tick() {
         long now = nanos.getAsLong();
+        if (startedNanos == null) {
+            startedNanos = now;
+            tickedNanos = now;
+        }
         long elapsed = Math.max(1, now - tickedNanos);
         double late = Math.max(0, elapsed - TICK.toNanos());
         pauses.add((long) (late / 2 * late / elapsed), elapsed, now);
@@ -153,11 +155,13 @@ final class DelayProbes {
     }
 
     synchronized NodeDelays.Builder report() {
+        long now = nanos.getAsLong();
         NodeDelays.Builder report =
                 NodeDelays.newBuilder()
                         .setSyncMicros(syncNanos() / 1000)
                         .setPauseMicros(pauseNanos() / 1000)
-                        .setUptimeMs((nanos.getAsLong() - startedNanos) / 1_000_000);
+                        .setUptimeMs(
+                                (now - Objects.requireNonNullElse(startedNanos, now)) / 1_000_000);
         peers.forEach((node, peer) -> {
             if (peer.unreachableNanos == null) {
                 report.putPeerMicros(node.value(), peer.excess.last / 1000);

@@ -10,9 +10,12 @@ import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.MoveSteps.Step;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +24,10 @@ import org.slf4j.LoggerFactory;
 final class LeadershipTransfers {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfers.class);
 
+    /// This node and two others: most of the cost is in a process's first connections.
+    private static final int CONNECTED_MAX = 3;
+
+    private final Set<ReplicaId> connected = new HashSet<>();
     private final Replicas replicas;
     private final MoveSteps moves;
     private final TransferSchedule schedule;
@@ -30,6 +37,7 @@ final class LeadershipTransfers {
     LeadershipTransfers(ReplicaId self, Replicas replicas, MoveSteps moves, Runnable nextRound) {
         this.replicas = replicas;
         this.moves = moves;
+        connected.add(self);
         this.schedule = new TransferSchedule(self);
         this.nextRound = nextRound;
     }
@@ -39,8 +47,21 @@ final class LeadershipTransfers {
     /// @param preferred the transfers that the assignments ask for
     void round(
             List<TransferLeadership> preferred, Advice advice, PartitionWork work, long nowNanos) {
+        connectOnce();
         for (TransferLeadership due : schedule.due(led(work), preferred, advice, nowNanos)) {
             work.begin(due.partition(), replica -> begin(replica, due.to(), nowNanos));
+        }
+    }
+
+    /// Prepares a node that has only followed for its first election.
+    private void connectOnce() {
+        for (Replica replica : replicas.all()) {
+            if (connected.size() < CONNECTED_MAX && replica.leadership().leader().isPresent()) {
+                replica.status().members().stream()
+                        .map(Member::replica)
+                        .filter(connected::add)
+                        .forEach(replica.log()::connectTo);
+            }
         }
     }
 

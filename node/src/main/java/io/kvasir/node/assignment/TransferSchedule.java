@@ -175,6 +175,8 @@ public final class TransferSchedule {
                         .sorted(
                                 Comparator.comparing(
                                                 (ReplicaId each) -> !isFit(each, status, advice))
+                                        .thenComparing(
+                                                each -> advice.strained().contains(each.node()))
                                         .thenComparing(each -> chosen.getOrDefault(each.node(), 0)))
                         .toList();
         if (!successors.isEmpty()) {

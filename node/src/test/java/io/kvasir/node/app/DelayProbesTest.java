@@ -43,6 +43,16 @@ class DelayProbesTest {
     }
 
     @Test
+    void aLongStartIsNeitherUptimeNorAPause() {
+        nowMs += 60_000;
+        assertThat(probes.report().getUptimeMs()).isZero();
+        probes.tick();
+        nowMs += 50;
+        assertThat(probes.report().getUptimeMs()).isEqualTo(50);
+        assertThat(probes.report().getPauseMicros()).isZero();
+    }
+
+    @Test
     void reportsASyncThatHasNotEnded() {
         probes.timeSync(() -> {
             nowMs += 3_000;

@@ -110,6 +110,17 @@ class TransferScheduleTest {
     }
 
     @Test
+    void aNodeThatHasJustStartedIsTheLastSuccessor() {
+        for (int i = 0; i < 2; i++) {
+            assertThat(
+                            schedule.successors(
+                                    ThreeMembers.leading(10, 10),
+                                    new Advice(Set.of(), Set.of(B.node()))))
+                    .containsExactly(C, B);
+        }
+    }
+
+    @Test
     void aSlowNodeGivesNothingToAnother() {
         lead(1, 0);
         lead(2, 0);

@@ -67,14 +67,20 @@ final class Campaign {
         int votes = 1;
         var members = division.getRaftConf().getCurrentPeers();
         for (RaftPeer peer : members) {
-            if (!peer.getId().equals(context.self()) && preVote(peer.getId())) {
+            if (!peer.getId().equals(context.self()) && preVote(peer.getId(), last())) {
                 votes++;
             }
         }
         return votes > members.size() / 2;
     }
 
-    private boolean preVote(RaftPeerId peer) {
+    /// Blocks for a request on the connection that carries votes and transfers. It claims the
+    /// longest possible log, because a candidate that is behind would hurry the peer's election.
+    void connect(RaftPeerId peer) {
+        var _ = preVote(peer, TermIndex.valueOf(Long.MAX_VALUE, Long.MAX_VALUE));
+    }
+
+    private boolean preVote(RaftPeerId peer, TermIndex last) {
         try {
             return context.server()
                     .getServerRpc()
@@ -83,7 +89,7 @@ final class Campaign {
                                     .setServerRequest(header(peer))
                                     .setCandidateTerm(division.getInfo().getCurrentTerm())
                                     .setPreVote(true)
-                                    .setCandidateLastEntry(last().toProto())
+                                    .setCandidateLastEntry(last.toProto())
                                     .build())
                     .getServerReply()
                     .getSuccess();

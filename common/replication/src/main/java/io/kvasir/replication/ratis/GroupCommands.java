@@ -6,6 +6,7 @@ import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.FollowerTap;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -106,18 +107,27 @@ final class GroupCommands {
         return bounded;
     }
 
-    /// A transfer to a replica that is gone would block writes until it times out, so the successor
-    /// must first answer a heartbeat.
-    ///
-    /// @param successor null if this replica is not leading it; Ratis then responds at once
-    CompletableFuture<MembershipResult> transferLeadership(
-            ReplicaId to, @Nullable FollowerTap successor) {
-        if (successor == null) {
-            return transfer(to);
-        }
+    void connect(RaftServer.Division replica, ReplicaId member) {
+        run(() -> new Campaign(group, context, replica).connect(RatisNames.peer(member)), () -> {});
+    }
+
+    /// Writes wait until a transfer ends, so the successor must first answer a heartbeat, and the
+    /// connection for the transfer is opened beforehand.
+    CompletableFuture<MembershipResult> transferIfAnswering(
+            RaftServer.Division replica, ReplicaId to, FollowerTap successor) {
         CompletableFuture<Boolean> answers = new CompletableFuture<>();
         run(
-                () -> answers.complete(successor.answers(context.config().electionTimeoutMin())),
+                () -> {
+                    Duration within = context.config().electionTimeoutMin();
+                    try {
+                        if (successor.answers(within)) {
+                            new Campaign(group, context, replica).connect(successor.peer());
+                            answers.complete(successor.answers(within));
+                        }
+                    } finally {
+                        answers.complete(false);
+                    }
+                },
                 () -> answers.complete(false));
         return answers.thenCompose(answered ->
                 answered
@@ -126,7 +136,7 @@ final class GroupCommands {
                                 new MembershipResult.NotDone(to + " does not answer")));
     }
 
-    private CompletableFuture<MembershipResult> transfer(ReplicaId to) {
+    CompletableFuture<MembershipResult> transfer(ReplicaId to) {
         transfers.incrementAndGet();
         CompletableFuture<MembershipResult> transfer =
                 membership(() -> reply(() -> context.server().transferLeadershipAsync(leader(to))));

@@ -292,7 +292,10 @@ final class RatisLog implements ReplicatedLog {
     @Override
     public CompletableFuture<MembershipResult> transferLeadership(ReplicaId to) {
         FollowerTap successor = followers.live().get(RatisNames.peer(to));
-        return commands.transferLeadership(to, successor);
+        RaftServer.Division running = running();
+        return successor == null || running == null
+                ? commands.transfer(to)
+                : commands.transferIfAnswering(running, to, successor);
     }
 
     @Override
@@ -305,6 +308,14 @@ final class RatisLog implements ReplicatedLog {
         RaftServer.Division running = division;
         if (running != null && !stopped) {
             context.blocking().execute(new Campaign(raftGroup, context, running)::run);
+        }
+    }
+
+    @Override
+    public void connectTo(ReplicaId member) {
+        RaftServer.Division running = running();
+        if (running != null && !closing) {
+            commands.connect(running, member);
         }
     }
 
