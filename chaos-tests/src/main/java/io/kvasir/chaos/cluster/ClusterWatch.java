@@ -178,7 +178,8 @@ public final class ClusterWatch implements AutoCloseable {
         return await(millisMax, this::slowNode);
     }
 
-    private Optional<String> slowNode() {
+    /// Health's finding on a slow node, or the reason why it is unknown.
+    public Optional<String> slowNode() {
         try {
             return command(
                             MaintenanceGrpc.getCheckHealthMethod(),

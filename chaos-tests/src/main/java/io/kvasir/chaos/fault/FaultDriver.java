@@ -137,10 +137,28 @@ public final class FaultDriver {
     private void measure(FaultKind kind, Probes probing) throws InterruptedException {
         probing.setMeasuring(true);
         Thread.sleep(REST_BEFORE_TIMED.plus(BASELINE));
-        var _ = make(kind, maker.make(kind, probing.leaders()));
+        Fault fault = maker.make(kind, probing.leaders());
+        var _ = make(kind, kind == FaultKind.TIMED_RESTART ? fault : reported(fault));
         probing.setMeasuring(false);
         // The next fault must not hit a probe that counts for this one.
         Thread.sleep(REST_MILLIS_MIN);
+    }
+
+    /// The fault, which fails unless health names its target as slow by its end. On a noisy machine
+    /// latency alone might not show that nothing was done.
+    private Fault reported(Fault fault) {
+        return new Fault(
+                fault.target(),
+                fault.lasts(),
+                fault.inject(),
+                () -> {
+                    String health = watch.slowNode().orElse("no node is slow");
+                    String details = fault.heal().run();
+                    if (!health.contains(fault.target() + " slow")) {
+                        throw new IllegalStateException("health says: " + health);
+                    }
+                    return Fault.details(details, health);
+                });
     }
 
     private FaultKind draw() {

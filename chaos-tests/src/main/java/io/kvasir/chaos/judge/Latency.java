@@ -27,6 +27,11 @@ public final class Latency {
     private static final int SLOW_FAILURES_MAX = 1;
 
     private static final long STALL_MS_MAX = 3_000;
+
+    /// A server's first requests are slow for the same reason as its start: it loads code on a
+    /// shared machine. Where that is slow, a stall may last this part of the whole rolling restart.
+    private static final int STALL_PART = 25;
+
     private static final int SAMPLES_MIN = 5;
     private static final long NANOS_PER_MS = 1_000_000;
 
@@ -68,7 +73,7 @@ public final class Latency {
             List<Sample> samples = samples(probes, fault);
             for (Sample sample : samples) {
                 String text = fault.kind() + " of " + fault.target() + ": " + sample;
-                violation(fault.kind(), sample, noise(samples))
+                violation(fault, sample, noise(samples))
                         .ifPresent(limit -> wrong.add(text + "; " + limit));
                 if (!sample.isSufficient()) {
                     undecided = Optional.of(text + "; a median needs " + SAMPLES_MIN + " probes");
@@ -90,11 +95,13 @@ public final class Latency {
     }
 
     /// @return the limit that the sample exceeds
-    private static Optional<String> violation(FaultKind kind, Sample sample, double noise) {
-        if (kind == FaultKind.TIMED_RESTART) {
+    private static Optional<String> violation(FaultRecord fault, Sample sample, double noise) {
+        if (fault.kind() == FaultKind.TIMED_RESTART) {
+            long lastedMs = (fault.healedNanos() - fault.injectedNanos()) / NANOS_PER_MS;
+            long stallMs = Math.max(STALL_MS_MAX, lastedMs / STALL_PART);
             // Medians would measure the starting JVMs, which share the machine.
-            return sample.failures() > 0 || sample.longestMs() > STALL_MS_MAX
-                    ? Optional.of("none may fail or take over " + STALL_MS_MAX + " ms")
+            return sample.failures() > 0 || sample.longestMs() > stallMs
+                    ? Optional.of("none may fail or take over " + stallMs + " ms")
                     : Optional.empty();
         }
         if (sample.failures() > SLOW_FAILURES_MAX) {

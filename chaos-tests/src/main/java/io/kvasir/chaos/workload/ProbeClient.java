@@ -10,12 +10,16 @@ import java.util.function.Supplier;
 /// partition is serving.
 final class ProbeClient implements Step {
     private final ItemPlace place;
-    private final AccessPath path;
+    private final Supplier<AccessPath> path;
     private final Recorder recorder;
     private final Supplier<Duration> pause;
     private final ClientSession session = new ClientSession();
 
-    ProbeClient(ItemPlace place, AccessPath path, Recorder recorder, Supplier<Duration> pause) {
+    ProbeClient(
+            ItemPlace place,
+            Supplier<AccessPath> path,
+            Recorder recorder,
+            Supplier<Duration> pause) {
         this.pause = pause;
         this.place = place;
         this.path = path;
@@ -34,6 +38,6 @@ final class ProbeClient implements Step {
     }
 
     private Result perform(Action action) {
-        return path.perform(place, action, session, Optional.empty());
+        return path.get().perform(place, action, session, Optional.empty());
     }
 }

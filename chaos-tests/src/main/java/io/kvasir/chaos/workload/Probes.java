@@ -27,6 +27,10 @@ public final class Probes {
         return places;
     }
 
+    boolean isMeasuring() {
+        return measuring;
+    }
+
     Duration pause() {
         return measuring ? FREQUENT_PAUSE : PAUSE;
     }

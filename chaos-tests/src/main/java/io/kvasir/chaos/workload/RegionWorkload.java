@@ -113,7 +113,7 @@ public final class RegionWorkload implements AutoCloseable {
                 plan.seed().random(probe),
                 new ProbeClient(
                         new ItemPlace(table, probe),
-                        region.path(),
+                        region::path,
                         region.probes(),
                         () -> Probes.PAUSE));
     }

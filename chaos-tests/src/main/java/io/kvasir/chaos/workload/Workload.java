@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// All clients of a run, and the tables that they use.
@@ -321,12 +322,20 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    /// A probe retries its writes with tokens, as a client does by default.
+    /// A probe retries its writes with tokens, as a client does by default. While latency is
+    /// measured it has the default timeout too, so that a slow request is no error.
     private void startProbe(ItemPlace place, RandomGenerator random) {
-        var builder = KvasirClient.builder().endpoints(endpoints).timeout(TIMEOUT);
-        AccessPath path = new RouterPath(connections.client(builder), recorder);
-        paths.add(path);
+        AccessPath hurried = probePath(KvasirClient.builder().timeout(TIMEOUT));
+        AccessPath patient = probePath(KvasirClient.builder());
+        Supplier<AccessPath> path = () -> probes.isMeasuring() ? patient : hurried;
         threads.start("probe", random, new ProbeClient(place, path, recorder, probes::pause));
+    }
+
+    private AccessPath probePath(KvasirClient.Builder builder) {
+        AccessPath path =
+                new RouterPath(connections.client(builder.endpoints(endpoints)), recorder);
+        paths.add(path);
+        return path;
     }
 
     public Probes probes() {

@@ -107,6 +107,17 @@ class LatencyTest {
     }
 
     @Test
+    void aRestartThatTakesMinutesMayStallForLonger() {
+        var slow =
+                new FaultRecord(
+                        FaultKind.TIMED_RESTART, "all", 100 * S, 225 * S, "", Optional.empty());
+        take("c", 105, 106, 4_900);
+        assertThat(Latency.check(probes, List.of(slow)).holds()).isTrue();
+        take("c", 105, 106, 5_100);
+        assertThat(Latency.check(probes, List.of(slow))).isInstanceOf(Verdict.Violated.class);
+    }
+
+    @Test
     void doesNotPassWithoutEnoughProbes() {
         List<Probe> all = List.copyOf(probes);
         for (FaultKind kind : List.of(FaultKind.TIMED_STUTTER, FaultKind.TIMED_RESTART)) {
