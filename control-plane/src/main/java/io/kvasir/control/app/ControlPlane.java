@@ -258,7 +258,17 @@ public final class ControlPlane implements AutoCloseable {
         if (config.peers().isEmpty()) {
             parts.addresses().put(config.id(), config.host() + ":" + rpc.port());
         }
-        new DiskSpace(config.data()).bind(parts.meters());
+        bindMetrics(parts, reconciler);
+        AdminServer admin = admin(parts, console, closing);
+        closing.add(publisher);
+        closing.add(parts.routers());
+        form(parts, peersService, closing);
+        rpc.setServing(true);
+        return new ControlPlane(parts, closing, rpc, admin);
+    }
+
+    private static void bindMetrics(Parts parts, Reconciler reconciler) {
+        new DiskSpace(parts.config().data()).bind(parts.meters());
         ControlMetrics.bind(
                 parts.meters(),
                 parts.cluster(),
@@ -266,13 +276,8 @@ public final class ControlPlane implements AutoCloseable {
                 parts.stateMachine(),
                 parts.log(),
                 parts.servers());
-        ControlMetrics.bindNodesWanted(parts.meters(), parts.cluster(), config.replicationFactor());
-        AdminServer admin = admin(parts, console, closing);
-        closing.add(publisher);
-        closing.add(parts.routers());
-        form(parts, peersService, closing);
-        rpc.setServing(true);
-        return new ControlPlane(parts, closing, rpc, admin);
+        ControlMetrics.bindNodesWanted(
+                parts.meters(), parts.cluster(), parts.config().replicationFactor());
     }
 
     private static AdminServer admin(Parts parts, Console console, Closing closing) {

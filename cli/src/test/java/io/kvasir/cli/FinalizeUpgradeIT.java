@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class FinalizeUpgradeTest {
+class FinalizeUpgradeIT {
     @Test
     void namesTheOlderServersIfTheLeaderLacksTheMethod() throws IOException {
         String health =
