@@ -1,7 +1,6 @@
 package io.kvasir.node.proposer;
 
 import io.kvasir.model.cluster.DiskPressure;
-
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.table.SystemTableNames;
