@@ -62,9 +62,11 @@ class ProposerFairnessTest {
                             getClass().getClassLoader(),
                             new Class<?>[] {ReplicatedLog.class},
                             (_, method, _) ->
-                                    method.getName().equals("append")
-                                            ? append()
-                                            : (Object) EntryComposer.LARGE_ENTRY_BYTES_MAX);
+                                    switch (method.getName()) {
+                                        case "append" -> append();
+                                        case "hasFullFollower" -> false;
+                                        default -> EntryComposer.LARGE_ENTRY_BYTES_MAX;
+                                    });
     private final Proposer proposer =
             new Proposer(
                     log,
