@@ -37,8 +37,8 @@ public final class FaultDriver {
     /// The duration of a timed fault.
     public static final Duration TIMED = Duration.ofSeconds(15);
 
-    /// The least duration of a fault that bounds latency.
-    static final Duration MEASURED = Duration.ofSeconds(40);
+    /// The duration of a fault that bounds latency, from the end of its injection.
+    public static final Duration MEASURED = Duration.ofSeconds(40);
 
     /// The time before a fault in which its normal latency is measured.
     public static final Duration BASELINE = Duration.ofSeconds(15);
@@ -138,7 +138,11 @@ public final class FaultDriver {
         probing.setMeasuring(true);
         Thread.sleep(REST_BEFORE_TIMED.plus(BASELINE));
         Fault fault = maker.make(kind, probing.leaders());
-        var _ = make(kind, kind == FaultKind.TIMED_RESTART ? fault : reported(fault));
+        perform(
+                kind,
+                kind == FaultKind.TIMED_RESTART ? fault : reported(fault),
+                System.nanoTime() + Duration.ofDays(1).toNanos(),
+                Optional.empty());
         probing.setMeasuring(false);
         // The next fault must not hit a probe that counts for this one.
         Thread.sleep(REST_MILLIS_MIN);

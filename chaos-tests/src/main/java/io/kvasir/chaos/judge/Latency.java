@@ -14,7 +14,8 @@ import java.util.Optional;
 /// table's probes with those just before the fault. It uses medians, because on a busy machine the
 /// tail measures the scheduler, and each table by itself, because a slow node leads only some.
 public final class Latency {
-    /// The time to find a slow node and to move its leaderships.
+    /// The time to find a slow node and to move its leaderships, or to recover from the last
+    /// restart.
     private static final Duration RECOVERY = Duration.ofSeconds(20);
 
     private static final int RATIO_MAX = 2;
@@ -99,10 +100,9 @@ public final class Latency {
         if (fault.kind() == FaultKind.TIMED_RESTART) {
             long lastedMs = (fault.healedNanos() - fault.injectedNanos()) / NANOS_PER_MS;
             long stallMs = Math.max(STALL_MS_MAX, lastedMs / STALL_PART);
-            // Medians would measure the starting JVMs, which share the machine.
-            return sample.failures() > 0 || sample.longestMs() > stallMs
-                    ? Optional.of("none may fail or take over " + stallMs + " ms")
-                    : Optional.empty();
+            if (sample.failures() > 0 || sample.longestMs() > stallMs) {
+                return Optional.of("none may fail or take over " + stallMs + " ms");
+            }
         }
         if (sample.failures() > SLOW_FAILURES_MAX) {
             return Optional.of("at most " + SLOW_FAILURES_MAX + " may fail");
@@ -136,7 +136,11 @@ public final class Latency {
         return new Sample(
                 table,
                 latencies(begun(probes, from - FaultDriver.BASELINE.toNanos(), from)),
-                latencies(begun(probes, from + RECOVERY.toNanos(), until)),
+                latencies(
+                        begun(
+                                probes,
+                                until - FaultDriver.MEASURED.minus(RECOVERY).toNanos(),
+                                until)),
                 during.isEmpty() ? 0 : latencies(during).getLast(),
                 during.stream().filter(probe -> !probe.served()).count());
     }

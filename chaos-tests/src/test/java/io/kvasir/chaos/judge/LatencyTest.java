@@ -101,6 +101,10 @@ class LatencyTest {
     @Test
     void restartMayNotStallForLong() {
         take("abcd", 100, 140, 500);
+        assertThat(judged(FaultKind.TIMED_RESTART))
+                .as("never normal again")
+                .isInstanceOf(Verdict.Violated.class);
+        take("abcd", 120, 140, 20);
         assertThat(judged(FaultKind.TIMED_RESTART).holds()).isTrue();
         take("c", 105, 106, 3_500);
         assertThat(judged(FaultKind.TIMED_RESTART)).isInstanceOf(Verdict.Violated.class);
@@ -110,7 +114,7 @@ class LatencyTest {
     void aRestartThatTakesMinutesMayStallForLonger() {
         var slow =
                 new FaultRecord(
-                        FaultKind.TIMED_RESTART, "all", 100 * S, 225 * S, "", Optional.empty());
+                        FaultKind.TIMED_RESTART, "all", 75 * S, 200 * S, "", Optional.empty());
         take("c", 105, 106, 4_900);
         assertThat(Latency.check(probes, List.of(slow)).holds()).isTrue();
         take("c", 105, 106, 5_100);
