@@ -24,12 +24,14 @@ import io.kvasir.routing.node.NodeConnection;
 import io.kvasir.routing.node.StorageNodes;
 import io.kvasir.routing.prepare.Preparation;
 import io.kvasir.routing.transaction.run.Transactions;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +48,7 @@ public final class RoutingCore implements AutoCloseable {
     private static final int WINDOW_BYTES = 4 * 1024 * 1024;
 
     private static final long SWEEP_SECONDS = 2;
+    private static final long CONNECT_POLL_NANOS = 10_000_000;
 
     private final ScheduledExecutorService timer;
     private @Nullable MapFileWriter mapFileWriter;
@@ -212,6 +215,24 @@ public final class RoutingCore implements AutoCloseable {
         return map().isComplete()
                 ? Optional.empty()
                 : Optional.of("the partition map is not known yet");
+    }
+
+    /// Blocks until the first map has arrived and its nodes are connected or unreachable, or the
+    /// time is over. Otherwise the first requests wait for the handshakes.
+    public void connect(Duration max) {
+        long end = System.nanoTime() + max.toNanos();
+        while (System.nanoTime() - end < 0) {
+            ClusterMap map = map();
+            long connecting =
+                    map.nodes().stream()
+                            .flatMap(node -> nodes.connection(map, node.id()).stream())
+                            .filter(each -> !each.connect())
+                            .count();
+            if (connecting == 0 && (map.isComplete() || isWatching())) {
+                return;
+            }
+            LockSupport.parkNanos(CONNECT_POLL_NANOS);
+        }
     }
 
     /// Whether the map stream is connected. Without it the core serves from the last map.

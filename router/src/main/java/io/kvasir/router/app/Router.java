@@ -61,6 +61,7 @@ import io.kvasir.streams.group.GroupService;
 import io.kvasir.streams.watch.TableWatches;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +71,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A running router. It listens immediately and serves requests once it has a partition map.
+/// A running router. It serves requests once it has a partition map.
 public final class Router implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
     /// Unsent responses may use 1/`UNSENT_HEAP_PART` of the heap before reads are throttled.
     private static final int UNSENT_HEAP_PART = 8;
+
+    /// With TLS, a router connects to the nodes before it listens.
+    private static final Duration HANDSHAKES_MAX = Duration.ofSeconds(5);
 
     private final RouterConfig config;
     private final RoutingCore core;
@@ -190,6 +194,7 @@ public final class Router implements AutoCloseable {
         threads.execute(shared.roles::refreshKeys);
         ConsoleLink console = parts.add(new ConsoleLink(config.security().users().isPresent()));
         InspectionService own = new InspectionService("router", config.name(), registry);
+        core.connect(tls.mode().dialsTls() ? HANDSHAKES_MAX : Duration.ZERO);
         RpcServer grpc = startGrpc(shared, own, console, parts);
         AdminServer http =
                 AdminServer.start(

@@ -74,6 +74,14 @@ public final class NodeConnection {
         return inFlight.get();
     }
 
+    /// Starts to connect, if no request has done so yet.
+    ///
+    /// @return whether the attempt has ended, with either result
+    public boolean connect() {
+        ConnectivityState state = channel.getState(true);
+        return state != ConnectivityState.IDLE && state != ConnectivityState.CONNECTING;
+    }
+
     public boolean isAvoided() {
         return avoided && avoidedUntil - nanoTime.getAsLong() > 0;
     }

@@ -31,10 +31,13 @@ final class ChannelPerThread extends ManagedChannel {
         return channels.getFirst().authority();
     }
 
-    /// The state of the calling thread's channel.
+    /// The state of the calling thread's channel. A request to connect applies to all.
     @Override
     public ConnectivityState getState(boolean requestConnection) {
-        return own.get().getState(requestConnection);
+        if (requestConnection) {
+            channels.forEach(each -> each.getState(true));
+        }
+        return own.get().getState(false);
     }
 
     @Override
