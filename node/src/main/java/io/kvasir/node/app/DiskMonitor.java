@@ -2,12 +2,8 @@ package io.kvasir.node.app;
 
 import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.DiskReserve;
-import io.kvasir.node.assignment.Reconciler;
-import io.kvasir.node.replica.Replica;
-import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.rocksdb.Reclaimer;
 import io.kvasir.replication.LocalDisk;
-import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.micrometer.core.instrument.Gauge;
@@ -17,7 +13,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The monitor of a node's disk pressure. Under pressure it frees space and gives up leaderships.
+/// The monitor of a node's disk pressure. Under pressure it frees space.
 final class DiskMonitor implements LocalDisk {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
     private static final Duration SAMPLES = Duration.ofMillis(100);
@@ -48,10 +44,8 @@ final class DiskMonitor implements LocalDisk {
                 .register(registry);
     }
 
-    void start(NodeThreads threads, Closing parts, Replicas replicas, Reclaimer reclaimer) {
-        var loop = threads.loop("disk-");
-        threads.every(loop, SAMPLES, () -> sample(reclaimer));
-        threads.every(loop, ACTIONS, () -> replicas.all().forEach(this::handOver));
+    void start(NodeThreads threads, Closing parts, Reclaimer reclaimer) {
+        threads.every(threads.loop("disk-"), SAMPLES, () -> sample(reclaimer));
         threads.every(
                 threads.loop("reclaim-"),
                 ACTIONS,
@@ -100,22 +94,5 @@ final class DiskMonitor implements LocalDisk {
             ballast.resize(reserve.ballastBytes());
         }
         sampled = now;
-    }
-
-    /// Transfers a leadership if the followers with more free space are a majority.
-    private void handOver(Replica replica) {
-        DiskPressure own = pressure;
-        if (own.isAtLeast(DiskPressure.FULL) && replica.leadership().ready()) {
-            ReplicaStatus status = replica.status();
-            var better =
-                    status.followers().keySet().stream()
-                            .filter(each -> !status.disk(each).isAtLeast(own))
-                            .filter(each -> Reconciler.isCaughtUp(each, status))
-                            .toList();
-            if (2 * better.size() > status.members().size()) {
-                int spread = Math.floorMod(replica.partition().value(), better.size());
-                var _ = replica.log().transferLeadership(better.get(spread));
-            }
-        }
     }
 }

@@ -10,6 +10,7 @@ import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.MoveSteps.Step;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
@@ -34,11 +35,16 @@ final class LeadershipTransfers {
     private final Runnable nextRound;
 
     /// @param nextRound requests a round immediately
-    LeadershipTransfers(ReplicaId self, Replicas replicas, MoveSteps moves, Runnable nextRound) {
+    LeadershipTransfers(
+            ReplicaId self,
+            Replicas replicas,
+            LocalDisk disk,
+            MoveSteps moves,
+            Runnable nextRound) {
         this.replicas = replicas;
         this.moves = moves;
         connected.add(self);
-        this.schedule = new TransferSchedule(self);
+        this.schedule = new TransferSchedule(self, disk::pressure);
         this.nextRound = nextRound;
     }
 

@@ -66,12 +66,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,7 +95,6 @@ public final class StorageNode implements AutoCloseable {
     private static final int CHANGE_LOG_PART = 10;
 
     private static final Duration LOAD_SAMPLES = Duration.ofSeconds(1);
-    private static final long HAND_OVER_SECONDS_MAX = 3;
 
     private final NodeConfig config;
     private final FaultHandler faults;
@@ -283,7 +279,7 @@ public final class StorageNode implements AutoCloseable {
         replicas.admitBy(
                 new DiskAdmission(id().value(), diskMonitor, id -> capacity.of(id).table()));
         diskMonitor.bind(registry);
-        diskMonitor.start(threads, parts, replicas, new Reclaimer(rocks));
+        diskMonitor.start(threads, parts, new Reclaimer(rocks));
     }
 
     private void logAddresses() {
@@ -399,7 +395,8 @@ public final class StorageNode implements AutoCloseable {
         Executor merging = threads.interruptible("merge-");
         return new ActionExecutor(
                 new Reconciler(self, hooks.forgotten()),
-                new LeadershipTransfers(self, replicas, hooks.moveSteps(), heartbeats::reportSoon),
+                new LeadershipTransfers(
+                        self, replicas, diskMonitor, hooks.moveSteps(), heartbeats::reportSoon),
                 replicas,
                 assignments,
                 threads.pool("order-", 1),
@@ -607,13 +604,7 @@ public final class StorageNode implements AutoCloseable {
     public void handOver() {
         leaving = true;
         heartbeats.reportSoon();
-        try {
-            executor.handOverAll().get(HAND_OVER_SECONDS_MAX, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.info("node {} is stopping while still a leader: {}", config.id(), e.toString());
-        }
+        new Departure(id(), replicas, leaders).await(executor.handOverAll());
     }
 
     /// Stops serving, closes the lower layers, and releases the directory lock last.

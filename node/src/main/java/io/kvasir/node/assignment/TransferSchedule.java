@@ -14,12 +14,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The choice of the leaderships that a node gives away now, and of their successors. A partition
 /// accepts no writes during a transfer, and a new leader starts with cold caches, so leadership
-/// moves one partition at a time. Only a node that is avoided hurries. Thread-safe.
+/// moves one partition at a time. Only a node that is avoided or full hurries. Thread-safe.
 public final class TransferSchedule {
     /// The pause between a partition's transfers. Each consecutive failure may block writes for
     /// about a second, and doubles it.
@@ -59,6 +63,7 @@ public final class TransferSchedule {
     private record LeadingSince(long term, long sinceNanos) {}
 
     private final ReplicaId self;
+    private final Supplier<DiskPressure> disk;
     private final Map<PartitionId, LastTransfer> last = new HashMap<>();
     private final Map<PartitionId, LeadingSince> since = new HashMap<>();
     private final Set<PartitionId> inFlight = new HashSet<>();
@@ -72,8 +77,9 @@ public final class TransferSchedule {
     /// Since when a partition with load has been waiting for each strained node.
     private final Map<NodeId, Long> strainedNanos = new HashMap<>();
 
-    public TransferSchedule(ReplicaId self) {
+    public TransferSchedule(ReplicaId self, Supplier<DiskPressure> disk) {
         this.self = self;
+        this.disk = disk;
     }
 
     /// The transfers to begin now. Call in every round.
@@ -84,9 +90,22 @@ public final class TransferSchedule {
         note(led, nowNanos);
         strainedNanos.keySet().retainAll(advice.strained());
         Comparator<Led> leastBusyFirst = Comparator.comparingDouble(Led::units);
-        if (advice.avoided().contains(self.node())) {
-            return hurried(
-                    led.stream().sorted(leastBusyFirst.reversed()).toList(), advice, nowNanos);
+        boolean avoided = advice.avoided().contains(self.node());
+        DiskPressure own = disk.get();
+        if (avoided || own.isAtLeast(DiskPressure.FULL)) {
+            List<TransferLeadership> urgent =
+                    hurried(
+                            led.stream().sorted(leastBusyFirst.reversed()).toList(),
+                            status ->
+                                    successors(status, advice).stream()
+                                            .filter(to ->
+                                                    (avoided && isFit(to, status, advice))
+                                                            || relieves(to, status, own))
+                                            .findFirst(),
+                            nowNanos);
+            if (avoided || !urgent.isEmpty()) {
+                return urgent;
+            }
         }
         chosen.clear();
         if (!inFlight.isEmpty()) {
@@ -138,19 +157,29 @@ public final class TransferSchedule {
                                 >= STRAINED_NANOS_MAX);
     }
 
-    private List<TransferLeadership> hurried(List<Led> led, Advice advice, long nowNanos) {
+    private List<TransferLeadership> hurried(
+            List<Led> led, Function<ReplicaStatus, Optional<ReplicaId>> successor, long nowNanos) {
         List<TransferLeadership> due = new ArrayList<>();
         for (Led each : led) {
             if (inFlight.size() + due.size() < HURRIED_MAX
                     && !each.busy()
                     && hasPaused(each.partition(), HURRIED_PAUSE_NANOS, nowNanos)) {
-                successors(each.status(), advice).stream()
-                        .filter(to -> isFit(to, each.status(), advice))
-                        .findFirst()
+                successor
+                        .apply(each.status())
                         .ifPresent(to -> due.add(new TransferLeadership(each.partition(), to)));
             }
         }
         return due;
+    }
+
+    /// Whether this node's disk is full, and the successor is among a majority with more space.
+    private static boolean relieves(ReplicaId successor, ReplicaStatus status, DiskPressure own) {
+        Predicate<ReplicaId> better =
+                each -> !status.disk(each).isAtLeast(own) && Reconciler.isCaughtUp(each, status);
+        return own.isAtLeast(DiskPressure.FULL)
+                && better.test(successor)
+                && 2 * status.followers().keySet().stream().filter(better).count()
+                        > status.members().size();
     }
 
     /// Whether the backoff after the partition's last transfer has elapsed.

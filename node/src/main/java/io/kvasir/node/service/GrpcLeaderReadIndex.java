@@ -2,6 +2,7 @@ package io.kvasir.node.service;
 
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
@@ -9,7 +10,6 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.model.cluster.NodeId;
@@ -22,6 +22,7 @@ import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.internal.v1.TrimChangesRequest;
 import io.kvasir.replication.LogPosition;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
@@ -54,41 +55,64 @@ public final class GrpcLeaderReadIndex implements LeaderReadIndex, AutoCloseable
 
     @Override
     public CompletableFuture<LogPosition> pass(NodeId leader, PartitionId partition) {
-        CompletableFuture<LogPosition> index = new CompletableFuture<>();
-        Optional<String> address = addresses.apply(leader);
-        if (address.isEmpty()) {
-            index.completeExceptionally(
-                    new IllegalStateException("the address of node " + leader + " is unknown"));
-            return index;
-        }
-        // Detach from the current read's context, or gRPC would cancel this call when it ends.
-        Context.ROOT.run(() -> query(address.get(), partition, index));
-        return index;
+        return readIndex(leader, partition, "")
+                .thenApply(passed -> new LogPosition(passed.getTerm(), passed.getAppliedIndex()));
     }
 
-    private void query(
-            String address, PartitionId partition, CompletableFuture<LogPosition> index) {
-        Futures.addCallback(
-                ReplicaTransferGrpc.newFutureStub(connection(address))
-                        .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                        .passFence(
-                                PassFenceRequest.newBuilder()
-                                        .setPartition(partition.value())
-                                        .setCluster(cluster.named())
-                                        .build()),
-                new FutureCallback<PassFenceResponse>() {
+    /// The nodes that must catch up before a partition has a quorum without the given one.
+    public CompletableFuture<List<NodeId>> lagging(
+            NodeId leader, PartitionId partition, NodeId without) {
+        return readIndex(leader, partition, without.value())
+                .thenApply(passed -> passed.getLaggingList().stream().map(NodeId::new).toList());
+    }
+
+    private CompletableFuture<PassFenceResponse> readIndex(
+            NodeId leader, PartitionId partition, String without) {
+        var request =
+                PassFenceRequest.newBuilder()
+                        .setPartition(partition.value())
+                        .setCluster(cluster.named())
+                        .setWithout(without)
+                        .build();
+        return call(
+                leader,
+                channel ->
+                        ReplicaTransferGrpc.newFutureStub(channel)
+                                .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                                .passFence(request));
+    }
+
+    private <R> CompletableFuture<R> call(
+            NodeId node, Function<ManagedChannel, ListenableFuture<R>> call) {
+        Optional<ManagedChannel> channel = addresses.apply(node).map(this::connection);
+        if (channel.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    Status.NOT_FOUND
+                            .withDescription("the address of node " + node + " is unknown")
+                            .asException());
+        }
+        CompletableFuture<R> result = new CompletableFuture<>();
+        FutureCallback<R> callback =
+                new FutureCallback<>() {
                     @Override
-                    public void onSuccess(PassFenceResponse response) {
-                        index.complete(
-                                new LogPosition(response.getTerm(), response.getAppliedIndex()));
+                    public void onSuccess(R response) {
+                        result.complete(response);
                     }
 
                     @Override
                     public void onFailure(Throwable failure) {
-                        index.completeExceptionally(failure);
+                        // Otherwise gRPC's backoff would fail other calls after the node is back.
+                        if (channel.get().getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+                            channel.get().enterIdle();
+                        }
+                        result.completeExceptionally(failure);
                     }
-                },
-                MoreExecutors.directExecutor());
+                };
+        // Detach from the current read's context, or gRPC would cancel this call when it ends.
+        Context.ROOT.run(() ->
+                Futures.addCallback(
+                        call.apply(channel.get()), callback, MoreExecutors.directExecutor()));
+        return result;
     }
 
     /// Asks a leader to discard the changes below a version. A failure is ignored.
@@ -110,32 +134,14 @@ public final class GrpcLeaderReadIndex implements LeaderReadIndex, AutoCloseable
 
     /// Calls a node's health service, which every release has.
     public CompletableFuture<Status> ping(NodeId node) {
-        Optional<ManagedChannel> channel = addresses.apply(node).map(this::connection);
-        if (channel.isEmpty()) {
-            return CompletableFuture.completedFuture(Status.NOT_FOUND);
-        }
-        CompletableFuture<Status> status = new CompletableFuture<>();
-        Futures.addCallback(
-                HealthGrpc.newFutureStub(channel.get())
-                        .withDeadlineAfter(1, TimeUnit.SECONDS)
-                        .check(HealthCheckRequest.getDefaultInstance()),
-                new FutureCallback<HealthCheckResponse>() {
-                    @Override
-                    public void onSuccess(HealthCheckResponse response) {
-                        status.complete(Status.OK);
-                    }
-
-                    @Override
-                    public void onFailure(Throwable failure) {
-                        // Otherwise gRPC's backoff would fail other calls after the node is back.
-                        if (channel.get().getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-                            channel.get().enterIdle();
-                        }
-                        status.complete(Status.fromThrowable(failure));
-                    }
-                },
-                MoreExecutors.directExecutor());
-        return status;
+        return call(
+                        node,
+                        channel ->
+                                HealthGrpc.newFutureStub(channel)
+                                        .withDeadlineAfter(1, TimeUnit.SECONDS)
+                                        .check(HealthCheckRequest.getDefaultInstance()))
+                .handle((_, failure) ->
+                        failure == null ? Status.OK : Status.fromThrowable(failure));
     }
 
     private synchronized ManagedChannel connection(String address) {

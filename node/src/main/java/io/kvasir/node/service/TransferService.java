@@ -6,6 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.assignment.Reconciler;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.MergeSteps;
@@ -21,6 +22,8 @@ import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.internal.v1.TrimChangesRequest;
 import io.kvasir.proto.internal.v1.TrimChangesResponse;
 import io.kvasir.replication.ReadIndexResult;
+import io.kvasir.replication.ReplicaStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -92,6 +95,8 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                                             PassFenceResponse.newBuilder()
                                                     .setAppliedIndex(index)
                                                     .setTerm(replica.leadership().term())
+                                                    .addAllLagging(
+                                                            lagging(replica, request.getWithout()))
                                                     .build());
                                     observer.onCompleted();
                                 }
@@ -100,6 +105,24 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                                                 notLeading(request.getPartition(), reason));
                             }
                         });
+    }
+
+    private static List<String> lagging(Replica leader, String without) {
+        if (without.isEmpty()) {
+            return List.of();
+        }
+        ReplicaStatus status = leader.status();
+        List<String> lagging =
+                status.followers().entrySet().stream()
+                        // The match index is 0 until a follower has answered this leader.
+                        .filter(each ->
+                                each.getValue().matchIndex() < Math.min(1, status.commitIndex())
+                                        || !Reconciler.isCaughtUp(each.getKey(), status))
+                        .map(each -> each.getKey().node().value())
+                        .filter(node -> !node.equals(without))
+                        .toList();
+        int members = status.members().size();
+        return 2 * (members - 1 - lagging.size()) > members ? List.of() : lagging;
     }
 
     @Override

@@ -7,9 +7,11 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.proto.internal.v1.Assignment;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,26 @@ class LeadershipTransfersIT {
             assign(nodes, "");
             nodes.node("n1").handOver();
             awaitLeaders(nodes, "n2", "n3");
+        }
+    }
+
+    @Test
+    void aStoppingNodeFollowsUntilThereIsAQuorumWithoutIt() {
+        PartitionId partition = PARTITIONS.getFirst();
+        try (TestNodes nodes = new TestNodes(directory)) {
+            Stream.of("n1", "n2", "n3").forEach(nodes::start);
+            nodes.stop("n3");
+            nodes.bootstrap(partition, "n1", "n2", "n3");
+            StorageNode leader = nodes.node(nodes.leader(partition));
+            nodes.start("n3");
+
+            var stopping = CompletableFuture.runAsync(leader::handOver);
+            await().during(Duration.ofSeconds(2)).until(() -> !stopping.isDone());
+            nodes.bootstrap(partition, "n1", "n2", "n3");
+
+            assertThat(stopping).succeedsWithin(TestNodes.TIMEOUT);
+            assertThat(nodes.replicaOf("n3", partition).log().lastPosition().term())
+                    .isEqualTo(nodes.replicaOf(leader.id().value(), partition).leadership().term());
         }
     }
 

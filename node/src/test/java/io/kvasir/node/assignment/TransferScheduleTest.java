@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 class TransferScheduleTest {
     private static final Advice NONE = new Advice(Set.of(), Set.of());
 
-    private final TransferSchedule schedule = new TransferSchedule(A);
+    private DiskPressure disk = DiskPressure.NONE;
+    private final TransferSchedule schedule = new TransferSchedule(A, () -> disk);
     private final List<Led> led = new ArrayList<>();
 
     private void lead(long partition, double units) {
@@ -141,6 +142,21 @@ class TransferScheduleTest {
                         sound.leadership(), sound.role(), 10, 10, sound.members(), followers, 0);
         led.add(new Led(new PartitionId(1), status, 0, false));
         assertThat(round(0, new Advice(Set.of(A.node()), Set.of()))).isEmpty();
+        disk = DiskPressure.FULL;
+        assertThat(round(0, NONE)).as("all are equally full").isEmpty();
+    }
+
+    @Test
+    void aFullNodeGivesItsLeadershipsAwayAtOnceAndBacksOffAfterFailures() {
+        lead(1, 100);
+        lead(2, 100);
+        disk = DiskPressure.FULL;
+        List<TransferLeadership> due = round(0, NONE);
+        assertThat(due).extracting(TransferLeadership::to).containsExactly(B, C);
+
+        due.forEach(each -> schedule.ended(each.partition(), false));
+        assertThat(round(999, NONE)).isEmpty();
+        assertThat(round(1_000, NONE)).hasSize(2);
     }
 
     /// Each attempt may block the partition's writers for a second.

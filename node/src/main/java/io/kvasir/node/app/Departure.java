@@ -1,0 +1,82 @@
+package io.kvasir.node.app;
+
+import io.grpc.Status;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.node.replica.Replica;
+import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.service.GrpcLeaderReadIndex;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The waits of a graceful shutdown. The node gives its leaderships away, and then follows until
+/// each partition has a quorum without it: a new leader may not have reached the third replica yet,
+/// or that replica may be catching up after its own restart.
+record Departure(NodeId self, Replicas replicas, GrpcLeaderReadIndex peers) {
+    private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+    private static final Duration TRANSFERS_MAX = Duration.ofSeconds(3);
+    private static final Duration FOLLOWING_MAX = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    void await(CompletableFuture<?> transfers) {
+        try {
+            try {
+                transfers.get(TRANSFERS_MAX.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.info("node {} is stopping while still a leader: {}", self, e.toString());
+            }
+            long end = System.nanoTime() + FOLLOWING_MAX.toNanos();
+            for (var needed = needed(replicas.all()); !needed.isEmpty(); needed = needed(needed)) {
+                if (System.nanoTime() - end > 0) {
+                    LOG.warn(
+                            "{} partitions lose their quorum, because other replicas lag",
+                            needed.size());
+                    return;
+                }
+                Thread.sleep(POLL);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// The replicas that are worth waiting for. Waiting does not help if the leader or the lagging
+    /// nodes are down, as when the whole cluster stops. Every call has a deadline.
+    private List<Replica> needed(Collection<Replica> candidates) {
+        Map<NodeId, Boolean> running = new HashMap<>();
+        var asked = candidates.stream().map(each -> Map.entry(each, lagging(each))).toList();
+        return asked.stream()
+                .filter(each ->
+                        each.getValue().join().stream()
+                                .anyMatch(node -> running.computeIfAbsent(node, this::isRunning)))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /// A leader that is too new or too slow to answer counts as lagging itself.
+    private CompletableFuture<List<NodeId>> lagging(Replica replica) {
+        Optional<NodeId> leader =
+                replica.leadership()
+                        .leader()
+                        .map(each -> each.node())
+                        .filter(node -> !node.equals(self));
+        return leader.map(node ->
+                        peers.lagging(node, replica.partition(), self)
+                                .exceptionally(_ -> List.of(node)))
+                .orElse(CompletableFuture.completedFuture(List.of()));
+    }
+
+    private boolean isRunning(NodeId node) {
+        Status.Code code = peers.ping(node).join().getCode();
+        return code == Status.Code.OK || code == Status.Code.DEADLINE_EXCEEDED;
+    }
+}
