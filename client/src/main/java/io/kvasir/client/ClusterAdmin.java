@@ -3,6 +3,8 @@ package io.kvasir.client;
 import io.grpc.MethodDescriptor;
 import io.kvasir.model.Bytes;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.v1.ChangeControlPlaneRequest;
+import io.kvasir.proto.v1.ChangeControlPlaneResponse;
 import io.kvasir.proto.v1.ChangeNodeRequest;
 import io.kvasir.proto.v1.ChangeNodeRequest.Change;
 import io.kvasir.proto.v1.CheckHealthRequest;
@@ -185,6 +187,11 @@ public final class ClusterAdmin {
         return calls.call(
                 MaintenanceGrpc.getFinalizeUpgradeMethod(),
                 FinalizeUpgradeRequest.getDefaultInstance());
+    }
+
+    /// Adds a control plane to the voters or removes one, and returns once that is committed.
+    public ChangeControlPlaneResponse changeControlPlane(ChangeControlPlaneRequest request) {
+        return calls.call(MaintenanceGrpc.getChangeControlPlaneMethod(), request);
     }
 
     /// Previews or performs the recovery of control planes that have lost their state.

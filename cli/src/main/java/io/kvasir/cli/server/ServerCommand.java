@@ -26,7 +26,7 @@ abstract class ServerCommand<C> implements Callable<Integer> {
     private static final String FLAG = "--";
     private static final Duration WARM_UP_MAX = Duration.ofMinutes(5);
 
-    private final Screen screen;
+    final Screen screen;
     private final Server<C> server;
 
     @Option(

@@ -38,10 +38,6 @@ public final class HealthReports {
         return degraded(code, reason, nextStep).toBuilder().setVerdict(Verdict.UNAVAILABLE).build();
     }
 
-    public static HealthProblem notice(String code, String reason, String nextStep) {
-        return degraded(code, reason, nextStep).toBuilder().setVerdict(Verdict.HEALTHY).build();
-    }
-
     /// The report of a control plane that has no leader, and so knows nothing of the partitions.
     public static HealthReport withoutControlPlane() {
         return of(

@@ -8,5 +8,9 @@ public final class LeaderTrailer {
     public static final Metadata.Key<String> KEY =
             Metadata.Key.of("kvasir-leader", Metadata.ASCII_STRING_MARSHALLER);
 
+    /// The voters' addresses, comma-separated. The leader also sends them as a response header.
+    public static final Metadata.Key<String> VOTERS =
+            Metadata.Key.of("kvasir-voters", Metadata.ASCII_STRING_MARSHALLER);
+
     private LeaderTrailer() {}
 }

@@ -32,7 +32,7 @@ public final class FeedRouting implements AutoCloseable {
         controlPlane =
                 new ControlPlane(
                         config.controlPlanes(), network::connect, config.backoff(), timer, random);
-        watcher = new MapWatcher(controlPlane.all(), cache, config.backoff(), timer, random);
+        watcher = new MapWatcher(controlPlane::all, cache, config.backoff(), timer, random);
         calls =
                 new FeedCalls(
                         new Execution(

@@ -80,7 +80,7 @@ public final class RoutingCore implements AutoCloseable {
                 new ControlPlane(
                         config.controlPlanes(), network::connect, config.backoff(), timer, random);
         controlPlane.restrictTo(cache);
-        this.watcher = new MapWatcher(controlPlane.all(), cache, config.backoff(), timer, random);
+        this.watcher = new MapWatcher(controlPlane::all, cache, config.backoff(), timer, random);
         this.catalog = new TableCatalog(cache, controlPlane, System::nanoTime);
         Execution execution =
                 new Execution(

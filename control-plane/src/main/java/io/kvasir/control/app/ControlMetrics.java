@@ -9,7 +9,6 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.Servers;
-import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.replication.ReplicaStatus;
@@ -138,11 +137,7 @@ final class ControlMetrics {
 
     private static double health(LiveCluster cluster, Reconciler reconciler, Servers servers) {
         return cluster.isLeading()
-                ? ClusterHealth.of(
-                                        cluster.snapshot(),
-                                        reconciler.limits(),
-                                        servers.reportedProblems())
-                                .getVerdictValue()
+                ? servers.health(reconciler.limits()).getVerdictValue()
                         - HealthReport.Verdict.HEALTHY_VALUE
                 : Double.NaN;
     }

@@ -28,13 +28,13 @@ import io.kvasir.control.service.TableSizes;
 import io.kvasir.control.service.TableWaits;
 import io.kvasir.control.service.TablesService;
 import io.kvasir.control.service.TlsReports;
-import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.OwnAddress;
@@ -60,8 +60,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +85,7 @@ public final class ControlPlane implements AutoCloseable {
     private record Parts(
             ControlPlaneConfig config,
             ReplicaId self,
-            List<Peer> peers,
+            PeerDirectory peers,
             DeferredLog log,
             PrometheusMeterRegistry meters,
             ServerTls tls,
@@ -101,12 +104,7 @@ public final class ControlPlane implements AutoCloseable {
         this.closing = closing;
         this.rpc = rpc;
         this.admin = admin;
-        String raft =
-                parts.peers().stream()
-                        .filter(peer -> peer.id().equals(id()))
-                        .findFirst()
-                        .orElseThrow()
-                        .raftAddress();
+        String raft = parts.peers().self().raftAddress();
         parts.servers().own().listensOn(raft.replaceFirst(":\\d+$", ""), rpc.port(), admin.port());
     }
 
@@ -132,13 +130,8 @@ public final class ControlPlane implements AutoCloseable {
         PrometheusMeterRegistry meters = Metrics.registry("control-plane", config.id());
         ServerTls tls =
                 closing.add(ServerTls.start(config.tls(), Role.MEMBER, config.host(), meters));
-        PeerClient client =
-                closing.add(
-                        new PeerClient(
-                                config.peers().stream()
-                                        .filter(peer -> !peer.id().equals(config.id()))
-                                        .toList(),
-                                tls.credentials()));
+        PeerDirectory peers = new PeerDirectory(config.id(), config.peers());
+        PeerClient client = closing.add(new PeerClient(peers, tls.credentials()));
         ControlStateMachine stateMachine =
                 closing.add(ControlStateMachine.open(config.data(), client));
         ownAddress(config).ifPresent(own -> own.requireKnown(raftDirectory(config), self));
@@ -148,14 +141,9 @@ public final class ControlPlane implements AutoCloseable {
                                 raftConfig(config, self, tls),
                                 ProcessEnd::inDoubt,
                                 ReplicationMetrics.NONE));
-        List<Peer> peers =
-                config.peers().isEmpty()
-                        ? List.of(
-                                new Peer(config.id(), "", config.host() + ":" + replication.port()))
-                        : config.peers();
         DeferredLog log = new DeferredLog();
         MemberAddresses addresses = new MemberAddresses();
-        peers.forEach(peer -> addresses.put(peer.id(), peer.grpcAddress()));
+        setAddresses(addresses, config.peers());
         LiveCluster cluster =
                 new LiveCluster(
                         stateMachine::state,
@@ -180,6 +168,12 @@ public final class ControlPlane implements AutoCloseable {
                 cluster,
                 addresses,
                 new LeaderGate(log, addresses));
+    }
+
+    private static void setAddresses(MemberAddresses addresses, List<Peer> peers) {
+        Map<String, String> byId = new TreeMap<>();
+        peers.forEach(peer -> byId.put(peer.id(), peer.grpcAddress()));
+        addresses.set(byId);
     }
 
     private static RatisConfig raftConfig(
@@ -230,39 +224,35 @@ public final class ControlPlane implements AutoCloseable {
                                 commands,
                                 InstantSource.system()));
         Console console = console(parts, reconciler, closing);
-        PeersService peersService =
-                new PeersService(
-                        parts.self(),
-                        parts.log(),
-                        parts.stateMachine(),
-                        console,
-                        () -> parts.replication().isStored(GroupId.CONTROL_PLANE),
-                        parts.tls()::status,
-                        parts.servers().own()::server,
-                        config.holdLevel());
+        PeersService peersService = peersService(parts, console);
+        Consumer<Roster> polled = roster -> publish(parts, roster);
+        Membership membership =
+                new Membership(parts.log(), parts.client(), peersService, parts.cluster(), polled);
+        List<BindableService> services =
+                services(parts, commands, waits, publisher, reconciler, peersService, membership);
         RpcServer rpc =
                 closing.add(
                         RpcServer.start(
                                 config.host(),
                                 config.grpcPort(),
-                                services(
-                                        parts,
-                                        commands,
-                                        waits,
-                                        publisher,
-                                        reconciler,
-                                        peersService),
-                                List.of(new ClusterGuard(parts.stateMachine()::state)),
+                                services,
+                                List.of(
+                                        new ClusterGuard(parts.stateMachine()::state),
+                                        parts.gate()),
                                 Set.of(),
                                 parts.tls().grpc()));
         if (config.peers().isEmpty()) {
-            parts.addresses().put(config.id(), config.host() + ":" + rpc.port());
+            String host = config.host() + ":";
+            Peer sole = new Peer(config.id(), host + rpc.port(), host + parts.replication().port());
+            parts.peers().configure(sole);
+            setAddresses(parts.addresses(), List.of(sole));
         }
         bindMetrics(parts, reconciler);
         AdminServer admin = admin(parts, console, closing);
         closing.add(publisher);
         closing.add(parts.routers());
         form(parts, peersService, closing);
+        closing.add(membership).start();
         rpc.setServing(true);
         return new ControlPlane(parts, closing, rpc, admin);
     }
@@ -278,6 +268,29 @@ public final class ControlPlane implements AutoCloseable {
                 parts.servers());
         ControlMetrics.bindNodesWanted(
                 parts.meters(), parts.cluster(), parts.config().replicationFactor());
+    }
+
+    private static PeersService peersService(Parts parts, Console console) {
+        return new PeersService(
+                parts.self(),
+                parts.log(),
+                parts.stateMachine(),
+                console,
+                () -> parts.replication().isStored(GroupId.CONTROL_PLANE),
+                parts.tls()::status,
+                parts.servers().own()::server,
+                parts.config().holdLevel(),
+                parts.peers());
+    }
+
+    private static void publish(Parts parts, Roster roster) {
+        for (Peer peer : parts.peers().voters()) {
+            Optional<IdentifyResponse> self = Optional.ofNullable(roster.running().get(peer));
+            parts.tlsReports().recordControlPlane(peer.id(), self.map(IdentifyResponse::getTls));
+            parts.servers().recordPeer(peer.id(), self.map(IdentifyResponse::getServer));
+        }
+        setAddresses(parts.addresses(), parts.peers().voters());
+        parts.servers().recordMembership(roster.problems());
     }
 
     private static AdminServer admin(Parts parts, Console console, Closing closing) {
@@ -325,21 +338,9 @@ public final class ControlPlane implements AutoCloseable {
                         heat,
                         parts.gate(),
                         parts.config().id(),
-                        parts.peers().stream().map(Peer::id).toList(),
-                        () ->
-                                ClusterHealth.of(
-                                                parts.cluster().snapshot(),
-                                                reconciler.limits(),
-                                                parts.servers().reportedProblems())
-                                        .toBuilder()
-                                        .addAllServers(parts.servers().list())
-                                        .build(),
+                        () -> parts.servers().health(reconciler.limits()),
                         System::nanoTime);
-        parts.servers()
-                .listRouters(
-                        parts.routers()::routers,
-                        () -> parts.routers().below(Level.OF_BUILD),
-                        parts.routers()::problems);
+        parts.servers().listRouters(parts.routers()::routers, parts.routers()::problems);
         return new Console(
                 parts.gate(),
                 documents,
@@ -354,7 +355,8 @@ public final class ControlPlane implements AutoCloseable {
             TableWaits waits,
             MapPublisher publisher,
             Reconciler reconciler,
-            PeersService peersService) {
+            PeersService peersService,
+            Membership membership) {
         CapacityShares shares = new CapacityShares(parts.config().enforceCapacity());
         HotKeys hotKeys = new HotKeys();
         TablesService tables =
@@ -399,6 +401,8 @@ public final class ControlPlane implements AutoCloseable {
                         parts.gate(),
                         commands,
                         parts.servers(),
+                        () -> parts.routers().below(Level.OF_BUILD),
+                        membership,
                         reconciler.limits()),
                 parts.servers().own(),
                 parts.routers(),
@@ -409,7 +413,7 @@ public final class ControlPlane implements AutoCloseable {
         Bootstrap formation =
                 new Bootstrap(
                         parts.self(),
-                        parts.peers(),
+                        parts.peers().configured(),
                         parts.replication(),
                         parts.stateMachine(),
                         parts.client(),
@@ -420,21 +424,6 @@ public final class ControlPlane implements AutoCloseable {
             formation.stop();
             thread.join();
         });
-        closing.add(
-                MemberRepair.start(
-                        parts.config().id(),
-                        parts.config().holdLevel(),
-                        parts.peers(),
-                        parts.log(),
-                        parts.client(),
-                        parts.cluster(),
-                        (peer, response) -> {
-                            parts.tlsReports()
-                                    .recordControlPlane(
-                                            peer, response.map(IdentifyResponse::getTls));
-                            parts.servers()
-                                    .recordPeer(peer, response.map(IdentifyResponse::getServer));
-                        }));
     }
 
     private static void enter(Bootstrap formation, Parts parts) {
@@ -456,6 +445,9 @@ public final class ControlPlane implements AutoCloseable {
     }
 
     private static Optional<String> notReady(Parts parts) {
+        if (parts.log().status().role() == ReplicaStatus.Role.LEARNER) {
+            return Optional.of("the control plane is not a voter; see `kvasir cluster health`");
+        }
         return parts.log().leadership().leader().isPresent()
                 ? Optional.empty()
                 : Optional.of("the control plane has no leader");

@@ -77,6 +77,11 @@ public record ControlPlaneConfig(
                     text.substring(at + 1, slash),
                     text.substring(slash + 1));
         }
+
+        @Override
+        public String toString() {
+            return id + "@" + grpcAddress + "/" + raftAddress;
+        }
     }
 
     public ControlPlaneConfig {

@@ -3,6 +3,7 @@ package io.kvasir.control.app;
 import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
@@ -20,18 +21,16 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import java.io.IOException;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// A gRPC client for the other control planes.
 final class PeerClient implements SnapshotSource, AutoCloseable {
     private static final long IDENTIFY_MILLIS_MAX = 1_000;
-    private static final long PULL_SECONDS_MAX = 60;
-    private static final long CONSOLE_SECONDS_MAX = 10;
+    private static final long PULL_MILLIS_MAX = 60_000;
+    private static final long CONSOLE_MILLIS_MAX = 10_000;
     private static final int DOCUMENT_BYTES_MAX = 16 << 20;
 
     /// The snapshot size limit. 1,000,000 partitions take about 150 MB.
@@ -40,48 +39,63 @@ final class PeerClient implements SnapshotSource, AutoCloseable {
     /// Detects a machine that lost power and never closed its connections.
     private static final long KEEPALIVE_SECONDS = 10;
 
-    private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
+    private final Map<Peer, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final PeerDirectory directory;
+    private final ChannelCredentials credentials;
 
-    PeerClient(List<Peer> others, ChannelCredentials credentials) {
-        for (Peer peer : others) {
-            channels.put(
-                    peer.id(),
-                    NettyChannelBuilder.forTarget("dns:///" + peer.grpcAddress(), credentials)
-                            .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-                            .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-                            .build());
-        }
+    PeerClient(PeerDirectory directory, ChannelCredentials credentials) {
+        this.directory = directory;
+        this.credentials = credentials;
     }
 
-    /// Empty if the peer does not respond.
-    Optional<IdentifyResponse> identify(Peer peer) {
-        ManagedChannel channel = channels.get(peer.id());
-        if (channel == null) {
-            return Optional.empty();
+    PeerDirectory directory() {
+        return directory;
+    }
+
+    private ControlPeersGrpc.ControlPeersBlockingStub stub(Peer peer, long millisMax) {
+        if (peer.grpcAddress().isEmpty()) {
+            throw Status.UNAVAILABLE.withDescription("its address is unknown").asRuntimeException();
         }
+        ManagedChannel channel = channels.computeIfAbsent(peer, this::connect);
         channel.resetConnectBackoff();
+        return ControlPeersGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(millisMax, TimeUnit.MILLISECONDS);
+    }
+
+    private ManagedChannel connect(Peer peer) {
+        return NettyChannelBuilder.forTarget("dns:///" + peer.grpcAddress(), credentials)
+                .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .build();
+    }
+
+    /// Announces this control plane, and learns the voters' addresses. Empty if the peer does not
+    /// respond, or another one has its address.
+    Optional<IdentifyResponse> identify(Peer peer) {
+        IdentifyRequest request =
+                IdentifyRequest.newBuilder().setCaller(directory.self().toString()).build();
         try {
-            return Optional.of(
-                    ControlPeersGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(IDENTIFY_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                            .identify(IdentifyRequest.getDefaultInstance()));
+            IdentifyResponse response = stub(peer, IDENTIFY_MILLIS_MAX).identify(request);
+            if (response.getId().equals(peer.id())) {
+                if (directory.voters().isEmpty() || directory.voters().contains(peer)) {
+                    response.getVotersList().forEach(directory::learn);
+                }
+                return Optional.of(response);
+            }
         } catch (StatusRuntimeException silent) {
-            return Optional.empty();
+            // The caller polls again.
         }
+        if (directory.forget(peer)) {
+            Optional.ofNullable(channels.remove(peer)).ifPresent(ManagedChannel::shutdown);
+        }
+        return Optional.empty();
     }
 
     /// Fetches a console document from the leader.
     ApiResponse showConsole(String leader, String document, Map<String, String> query) {
-        ManagedChannel channel = channels.get(leader);
-        if (channel == null) {
-            return ApiResponse.failed(
-                    503, leader + " is the leader but is not listed in the peers setting");
-        }
-        channel.resetConnectBackoff();
         try {
             ShowConsoleResponse shown =
-                    ControlPeersGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(CONSOLE_SECONDS_MAX, TimeUnit.SECONDS)
+                    stub(directory.voter(leader), CONSOLE_MILLIS_MAX)
                             .withMaxInboundMessageSize(DOCUMENT_BYTES_MAX)
                             .showConsole(
                                     ShowConsoleRequest.newBuilder()
@@ -98,14 +112,9 @@ final class PeerClient implements SnapshotSource, AutoCloseable {
 
     @Override
     public byte[] pull(Member source, LogPosition atLeast) throws IOException {
-        @Nullable ManagedChannel channel = channels.get(source.replica().node().value());
-        if (channel == null) {
-            throw new IOException(source.replica() + " is not listed in the peers setting");
-        }
         try {
             Iterator<PullStateChunk> chunks =
-                    ControlPeersGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(PULL_SECONDS_MAX, TimeUnit.SECONDS)
+                    stub(directory.of(source), PULL_MILLIS_MAX)
                             .pullState(
                                     PullStateRequest.newBuilder()
                                             .setAppliedIndexMin(atLeast.index())

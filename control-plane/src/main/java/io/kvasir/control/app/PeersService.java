@@ -20,6 +20,7 @@ import io.kvasir.proto.internal.v1.ShowConsoleResponse;
 import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.proto.v1.TlsStatus;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReplicaStatus;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -37,6 +38,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
     private final Supplier<TlsStatus> tls;
     private final Supplier<ServerInfo> server;
     private final boolean holdsLevel;
+    private final PeerDirectory directory;
     private volatile List<Member> initialMembers = List.of();
 
     /// @param stored whether this member has a stored group; its log knows the members only once
@@ -49,7 +51,9 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
             BooleanSupplier stored,
             Supplier<TlsStatus> tls,
             Supplier<ServerInfo> server,
-            boolean holdsLevel) {
+            boolean holdsLevel,
+            PeerDirectory directory) {
+        this.directory = directory;
         this.holdsLevel = holdsLevel;
         this.server = server;
         this.self = self;
@@ -76,12 +80,19 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
                             .asRuntimeException());
             return;
         }
-        List<Member> known = log.status().members();
+        directory.learn(request.getCaller());
+        reply.onNext(describe());
+        reply.onCompleted();
+    }
+
+    IdentifyResponse describe() {
+        ReplicaStatus status = log.status();
+        List<Member> known = status.members();
         IdentifyResponse.Builder response =
                 IdentifyResponse.newBuilder()
                         .setId(self.node().value())
                         .setStorageId(self.storage().value())
-                        .setRunning(log.isSet())
+                        .setRunning(status.role() != ReplicaStatus.Role.STOPPED)
                         .setTls(tls.get())
                         .setServer(server.get())
                         .setLevel(Level.OF_BUILD.value())
@@ -90,8 +101,9 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
         for (Member member : known.isEmpty() ? initialMembers : known) {
             response.addMembers(member.replica().toString());
         }
-        reply.onNext(response.build());
-        reply.onCompleted();
+        directory.configured().forEach(peer -> response.addPeers(peer.toString()));
+        directory.voters().forEach(peer -> response.addVoters(peer.toString()));
+        return response.build();
     }
 
     @Override

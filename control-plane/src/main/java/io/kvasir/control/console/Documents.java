@@ -34,7 +34,6 @@ public final class Documents {
     private final LeaderGate gate;
     private final String self;
     private final Supplier<HealthReport> health;
-    private final List<String> members;
     private final LongSupplier nanoClock;
     private final SequencedMap<CacheKey, CacheEntry> kept = new LinkedHashMap<>();
 
@@ -42,14 +41,13 @@ public final class Documents {
 
     private record CacheEntry(Bytes json, long untilNanos) {}
 
-    /// @param self,members the id of this control plane, and the ids of all
+    /// @param self the id of this control plane
     public Documents(
             LiveCluster cluster,
             Reconciler reconciler,
             HeatRecorder heat,
             LeaderGate gate,
             String self,
-            List<String> members,
             Supplier<HealthReport> health,
             LongSupplier nanoClock) {
         this.health = health;
@@ -58,7 +56,6 @@ public final class Documents {
         this.heat = heat;
         this.gate = gate;
         this.self = self;
-        this.members = List.copyOf(members);
         this.nanoClock = nanoClock;
     }
 
@@ -152,7 +149,7 @@ public final class Documents {
                                     reconciler.operations(),
                                     reconciler.lastPlan(),
                                     reconciler.planning(),
-                                    new ClusterDocument.Members(self, gate.leader(), members))
+                                    new ClusterDocument.Members(self, gate.leader(), gate.voters()))
                             .json();
         };
     }

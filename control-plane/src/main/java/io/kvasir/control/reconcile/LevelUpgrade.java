@@ -3,8 +3,11 @@ package io.kvasir.control.reconcile;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.state.Command;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,8 @@ import java.util.Optional;
 /// @param to the highest possible level; the current one if it cannot rise
 /// @param waitsFor the reasons that it is below this build's level, one per server
 public record LevelUpgrade(Level to, List<String> waitsFor) {
+    private static final long REPORTS_WAIT_NANOS_MAX = 30_000_000_000L;
+
     public LevelUpgrade {
         waitsFor = List.copyOf(waitsFor);
     }
@@ -32,7 +37,32 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
         return new LevelUpgrade(snapshot.state().level(), waitsFor);
     }
 
-    public static LevelUpgrade ignoringHold(ClusterSnapshot snapshot) {
+    /// The command that raises a held level; empty while a server has not reported since the
+    /// request. A server that was just stopped for a rollback would still count as alive.
+    ///
+    /// @throws RequestFailedException if a server is older or silent
+    public static Optional<Command> finalization(
+            ClusterSnapshot snapshot, List<String> olderRouters, long requestedNanos) {
+        List<String> blockers = new ArrayList<>(ignoringHold(snapshot).waitsFor());
+        olderRouters.forEach(router -> blockers.add("router " + router + " runs an older build"));
+        long nowNanos = snapshot.nowNanos();
+        if (nowNanos - requestedNanos > REPORTS_WAIT_NANOS_MAX) {
+            blockers.add("not all servers have reported");
+        }
+        if (!blockers.isEmpty()) {
+            String message = "the upgrade cannot be finalized: " + String.join(", ", blockers);
+            throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, message);
+        }
+        boolean reported = snapshot.observed().controlPlanes().startNanos() - requestedNanos > 0;
+        for (NodeId node : snapshot.state().nodes().keySet()) {
+            reported &= snapshot.observed().silentNanos(node, nowNanos) < nowNanos - requestedNanos;
+        }
+        return reported
+                ? snapshot.state().id().map(id -> new Command.RaiseLevel(Level.OF_BUILD, id))
+                : Optional.empty();
+    }
+
+    private static LevelUpgrade ignoringHold(ClusterSnapshot snapshot) {
         Level present = snapshot.state().level();
         Level to = Level.OF_BUILD;
         List<String> waitsFor = new ArrayList<>();

@@ -1,6 +1,10 @@
 package io.kvasir.control.service;
 
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.kvasir.model.partition.ReplicaId;
@@ -8,11 +12,13 @@ import io.kvasir.proto.LeaderTrailer;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
-/// A guard that lets only the leader serve calls and redirects callers on other members.
-public final class LeaderGate {
+/// A guard that lets only the leader serve calls and redirects callers on other members. As an
+/// interceptor, it adds the voters' addresses to the leader's responses.
+public final class LeaderGate implements ServerInterceptor {
     private final ReplicatedLog log;
     private final MemberAddresses addresses;
 
@@ -28,6 +34,29 @@ public final class LeaderGate {
     /// The id of the leader, if known.
     public Optional<String> leader() {
         return log.leadership().leader().map(replica -> replica.node().value());
+    }
+
+    public List<String> voters() {
+        return List.copyOf(addresses.all().keySet());
+    }
+
+    /// Empty for a sole voter, which may know only the address that it binds.
+    String voterAddresses() {
+        return addresses.all().size() > 1 ? String.join(",", addresses.all().values()) : "";
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata request, ServerCallHandler<Q, R> next) {
+        return next.startCall(
+                new SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void sendHeaders(Metadata headers) {
+                        headers.put(LeaderTrailer.VOTERS, isLeading() ? voterAddresses() : "");
+                        super.sendHeaders(headers);
+                    }
+                },
+                request);
     }
 
     /// @throws StatusRuntimeException if this member does not believe it is the leader
@@ -63,6 +92,7 @@ public final class LeaderGate {
                         .map(ReplicaId::node)
                         .map(node -> addresses.of(node.value()))
                         .orElse(""));
+        trailers.put(LeaderTrailer.VOTERS, voterAddresses());
         return Status.FAILED_PRECONDITION.withDescription(reason).asRuntimeException(trailers);
     }
 }

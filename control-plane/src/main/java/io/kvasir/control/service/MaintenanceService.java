@@ -3,12 +3,13 @@ package io.kvasir.control.service;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.placement.plan.PlacementLimits;
+import io.kvasir.control.reconcile.LevelUpgrade;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.Command;
-import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.model.cluster.Level;
-import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.proto.v1.ChangeControlPlaneRequest;
+import io.kvasir.proto.v1.ChangeControlPlaneResponse;
 import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.DescribeZonesRequest;
 import io.kvasir.proto.v1.Diagnostics;
@@ -25,28 +26,40 @@ import io.kvasir.proto.v1.ScrubPartitionsRequest;
 import io.kvasir.proto.v1.ScrubPartitionsResponse;
 import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.Zones;
-import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /// The kvasir.v1.Maintenance service.
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
-    private static final Duration REPORTS_WAIT_MAX = Duration.ofSeconds(30);
-    private static final Duration REPORTS_POLL = Duration.ofMillis(50);
+    private static final long REPORTS_POLL_MILLIS = 50;
 
     private final LiveCluster cluster;
     private final LeaderGate gate;
     private final CommandLog commands;
     private final RecoveryCalls recovery;
     private final Servers servers;
+    private final Supplier<List<String>> olderRouters;
+    private final Voters voters;
     private final PlacementLimits limits;
+
+    /// The membership of the control planes' Raft group.
+    public interface Voters {
+        /// Adds or removes a voter. Returns false, without an effect, if another leader must do it.
+        boolean change(NodeId id, boolean adds) throws InterruptedException;
+    }
 
     public MaintenanceService(
             LiveCluster cluster,
             LeaderGate gate,
             CommandLog commands,
             Servers servers,
+            Supplier<List<String>> olderRouters,
+            Voters voters,
             PlacementLimits limits) {
+        this.olderRouters = olderRouters;
+        this.voters = voters;
         this.servers = servers;
         this.limits = limits;
         this.cluster = cluster;
@@ -57,13 +70,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void checkHealth(CheckHealthRequest request, StreamObserver<HealthReport> reply) {
-        asLeader(
-                reply,
-                () ->
-                        ClusterHealth.of(cluster.snapshot(), limits, servers.reportedProblems())
-                                .toBuilder()
-                                .addAllServers(servers.list())
-                                .build());
+        asLeader(reply, () -> servers.health(limits));
     }
 
     /// Needs no leader, because an outage is when diagnostics are wanted.
@@ -120,20 +127,30 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         long requestedNanos = cluster.nowNanos();
         while (!cluster.snapshot().state().level().has(Level.OF_BUILD)) {
             gate.requireLeading();
-            if (cluster.nowNanos() - requestedNanos > REPORTS_WAIT_MAX.toNanos()) {
-                throw new RequestFailedException(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "not all servers reported within " + REPORTS_WAIT_MAX.toSeconds() + " s");
-            }
             Optional<Command> raise =
-                    Finalization.of(cluster.snapshot(), servers.olderRouters(), requestedNanos);
+                    LevelUpgrade.finalization(
+                            cluster.snapshot(), olderRouters.get(), requestedNanos);
             if (raise.isPresent()) {
                 Calls.run(commands, gate, raise.get());
             } else {
-                Thread.sleep(REPORTS_POLL);
+                Thread.sleep(REPORTS_POLL_MILLIS);
             }
         }
         return FinalizeUpgradeResponse.newBuilder().setLevel(Level.OF_BUILD.value()).build();
+    }
+
+    @Override
+    public void changeControlPlane(
+            ChangeControlPlaneRequest request, StreamObserver<ChangeControlPlaneResponse> reply) {
+        String id = request.hasAdd() ? request.getAdd() : request.getRemove();
+        asLeader(
+                reply,
+                () -> {
+                    if (!voters.change(new NodeId(id), request.hasAdd())) {
+                        throw gate.notLeading("the leader has changed");
+                    }
+                    return ChangeControlPlaneResponse.getDefaultInstance();
+                });
     }
 
     /// A deposed leader receives no heartbeats, and would take all nodes for dead.

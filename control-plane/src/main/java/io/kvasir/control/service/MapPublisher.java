@@ -47,9 +47,11 @@ public final class MapPublisher implements AutoCloseable {
 
     private static final class Watcher {
         final ServerCallStreamObserver<EncodedUpdate> stream;
+        final String voters;
         @Nullable MapView sent;
 
-        Watcher(ServerCallStreamObserver<EncodedUpdate> stream) {
+        Watcher(ServerCallStreamObserver<EncodedUpdate> stream, String voters) {
+            this.voters = voters;
             this.stream = stream;
         }
 
@@ -125,7 +127,7 @@ public final class MapPublisher implements AutoCloseable {
                                     + " partition map watchers already, which is the limit")
                     .asRuntimeException();
         }
-        Watcher watcher = new Watcher(stream);
+        Watcher watcher = new Watcher(stream, gate.voterAddresses());
         stream.setOnReadyHandler(this::wake);
         stream.setOnCancelHandler(() -> {
             watchers.remove(watcher);
@@ -175,6 +177,12 @@ public final class MapPublisher implements AutoCloseable {
         }
         if (!gate.isLeading()) {
             end(gate.notLeading("this control plane is no longer the leader"));
+            return;
+        }
+        // A stream names the voters only in its headers, so a change needs a new stream.
+        String voters = gate.voterAddresses();
+        if (watchers.stream().anyMatch(watcher -> !watcher.voters.equals(voters))) {
+            end(gate.notLeading("the control planes have changed"));
             return;
         }
         MapView now = view();

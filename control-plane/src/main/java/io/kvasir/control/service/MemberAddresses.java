@@ -1,16 +1,16 @@
 package io.kvasir.control.service;
 
+import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import org.pcollections.TreePMap;
 
-/// The gRPC addresses of the control planes, by member id. A member with an ephemeral port knows
-/// its own only once it listens.
+/// The gRPC addresses of the voting control planes, by id; those of the settings until the voters
+/// are known.
 public final class MemberAddresses {
-    private final ConcurrentSkipListMap<String, String> addresses = new ConcurrentSkipListMap<>();
+    private volatile SortedMap<String, String> addresses = TreePMap.empty();
 
-    public void put(String id, String address) {
-        addresses.put(id, address);
+    public void set(Map<String, String> all) {
+        addresses = TreePMap.from(all);
     }
 
     /// Empty if unknown.
@@ -19,6 +19,6 @@ public final class MemberAddresses {
     }
 
     SortedMap<String, String> all() {
-        return new TreeMap<>(addresses);
+        return addresses;
     }
 }

@@ -6,7 +6,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.reconcile.LiveCluster;
+import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
@@ -17,6 +19,7 @@ import io.kvasir.proto.internal.v1.InspectionGrpc;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
 import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import java.util.ArrayList;
@@ -27,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// The directory of the cluster's servers, as they last described themselves to the leader.
 public final class Servers {
@@ -41,7 +43,7 @@ public final class Servers {
     private final ChannelCredentials credentials;
     private final Map<String, ServerInfo> peers = new ConcurrentHashMap<>();
     private volatile Supplier<List<ServerInfo>> routers = List::of;
-    private volatile Supplier<List<String>> olderRouters = List::of;
+    private volatile List<HealthProblem> membership = List.of();
     private volatile Supplier<Collection<HealthProblem>> problems = List::of;
 
     public Servers(
@@ -63,25 +65,23 @@ public final class Servers {
         return heartbeats;
     }
 
-    /// Sets the source of the connected routers, of those with an older build, and of the problems
-    /// that they report.
+    /// Sets the source of the connected routers, and of the problems that they report.
     public void listRouters(
-            Supplier<List<ServerInfo>> connected,
-            Supplier<List<String>> older,
-            Supplier<Collection<HealthProblem>> reported) {
+            Supplier<List<ServerInfo>> connected, Supplier<Collection<HealthProblem>> reported) {
         routers = connected;
-        olderRouters = older;
         problems = reported;
     }
 
-    List<String> olderRouters() {
-        return olderRouters.get();
+    public HealthReport health(PlacementLimits limits) {
+        List<HealthProblem> reported = new ArrayList<>(membership);
+        reported.addAll(problems.get());
+        cluster.scrubs().problems(cluster.snapshot()).forEach(reported::add);
+        HealthReport report = ClusterHealth.of(cluster.snapshot(), limits, reported);
+        return report.toBuilder().addAllServers(members()).addAllServers(routers.get()).build();
     }
 
-    /// The problems that routers and scrubs have found.
-    public Collection<HealthProblem> reportedProblems() {
-        return Stream.concat(problems.get().stream(), cluster.scrubs().problems(cluster.snapshot()))
-                .toList();
+    public void recordMembership(List<HealthProblem> found) {
+        membership = found;
     }
 
     /// @param described empty if the control plane did not respond
@@ -94,10 +94,6 @@ public final class Servers {
         return id.equals(own.server().getId())
                 ? own.server()
                 : peers.getOrDefault(id, ServerInfo.getDefaultInstance());
-    }
-
-    public List<ServerInfo> list() {
-        return Stream.concat(members().stream(), routers.get().stream()).toList();
     }
 
     private List<ServerInfo> members() {

@@ -45,7 +45,7 @@ public final class ClusterHealth {
     }
 
     /// @param snapshot that of the control plane's leader
-    /// @param reported the problems that routers and scrubs have found
+    /// @param reported the problems that routers, scrubs and the poll of the control planes find
     public static HealthReport of(
             ClusterSnapshot snapshot, PlacementLimits limits, Collection<HealthProblem> reported) {
         ClusterHealth health = new ClusterHealth(snapshot, limits);
@@ -85,7 +85,7 @@ public final class ClusterHealth {
                         .map(Map.Entry::getKey)
                         .toList(),
                 "down",
-                "start it, with an empty data directory if its disk is lost");
+                "start it, with an empty data directory if its disk is lost; if it is gone for good, run `kvasir control-plane remove`");
         add(
                 "disk-full",
                 "node",
@@ -246,15 +246,11 @@ public final class ClusterHealth {
     /// A hold may last for days, so it leaves the verdict alone.
     private void noteHeldLevel() {
         if (!snapshot.levelHolders().isEmpty()) {
-            problems.add(
-                    HealthReports.notice(
-                            "level-held",
-                            "the cluster level is held at %s by %s"
-                                    .formatted(
-                                            snapshot.state().level(),
-                                            HealthReports.named(
-                                                    "control plane", snapshot.levelHolders())),
-                            "run `kvasir cluster finalize-upgrade` to keep this version, or roll back"));
+            String holders = HealthReports.named("control plane", snapshot.levelHolders());
+            String reason = "the level is held at " + snapshot.state().level() + " by " + holders;
+            String next = "run `kvasir cluster finalize-upgrade`, or roll back";
+            HealthProblem held = HealthReports.degraded("level-held", reason, next);
+            problems.add(held.toBuilder().setVerdict(HealthReport.Verdict.HEALTHY).build());
         }
     }
 

@@ -26,12 +26,13 @@ class PeersServiceTest {
 
     @TempDir Path directory;
 
+    private final PeerDirectory peers = new PeerDirectory("cp1", List.of());
     private final List<Object> responses = new ArrayList<>();
 
     /// Otherwise peers would conclude that it has no group and form a second one with it.
     @Test
     void identifyFailsWhileLogIsOpening() throws Exception {
-        try (PeerClient client = new PeerClient(List.of(), TlsMaterial.PLAIN_TEXT)) {
+        try (PeerClient client = new PeerClient(peers, TlsMaterial.PLAIN_TEXT)) {
             PeersService service = service(client, true);
             identify(service);
             assertThat(responses)
@@ -50,7 +51,7 @@ class PeersServiceTest {
 
     @Test
     void identifyReportsMissingLog() throws Exception {
-        try (PeerClient client = new PeerClient(List.of(), TlsMaterial.PLAIN_TEXT)) {
+        try (PeerClient client = new PeerClient(peers, TlsMaterial.PLAIN_TEXT)) {
             identify(service(client, false));
 
             assertThat(((IdentifyResponse) responses.getFirst()).getMembersList()).isEmpty();
@@ -67,7 +68,8 @@ class PeersServiceTest {
                 () -> stored,
                 TlsStatus::getDefaultInstance,
                 ServerInfo::getDefaultInstance,
-                false);
+                false,
+                peers);
     }
 
     private void identify(PeersService service) {

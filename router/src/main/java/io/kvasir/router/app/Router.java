@@ -208,7 +208,7 @@ public final class Router implements AutoCloseable {
         own.listensOn(config.host(), grpc.port(), http.port());
         HttpServer dynamodb = parts.add(startDynamoDb(shared));
         console.start(
-                core.controlPlane().all(),
+                core.controlPlane()::voters,
                 new RouterReports(registry, own.server(), jobs::running, jobs::problems));
         var _ = core.cache().watch(map -> grpc.setServing(map.isComplete()));
         grpc.setServing(core.map().isComplete());

@@ -10,7 +10,6 @@ import io.kvasir.proto.internal.v1.RouterLinkGrpc;
 import io.kvasir.proto.internal.v1.RouterMessage;
 import io.kvasir.proto.internal.v1.RouterReport;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,21 +40,25 @@ public final class ConsoleLink implements AutoCloseable {
         return service;
     }
 
-    public void start(List<? extends Channel> controlPlanes, Supplier<RouterReport> reports) {
+    public void start(Supplier<List<Channel>> controlPlanes, Supplier<RouterReport> reports) {
         reporter =
                 Thread.ofVirtual()
                         .name("kvasir-console-link")
                         .start(() -> report(controlPlanes, reports));
     }
 
-    private void report(List<? extends Channel> controlPlanes, Supplier<RouterReport> reports) {
-        List<Attachment> attachments =
-                new ArrayList<>(controlPlanes.stream().map(Attachment::new).toList());
+    private void report(Supplier<List<Channel>> controlPlanes, Supplier<RouterReport> reports) {
+        Map<Channel, Attachment> attachments = new HashMap<>();
         try {
             while (true) {
-                attachments.replaceAll(old -> old.hasEnded ? new Attachment(old.channel) : old);
+                List<Channel> now = controlPlanes.get();
+                attachments.values().stream()
+                        .filter(old -> !now.contains(old.channel))
+                        .forEach(Attachment::cancel);
+                attachments.values().removeIf(old -> old.hasEnded);
+                now.forEach(channel -> attachments.computeIfAbsent(channel, Attachment::new));
                 RouterMessage report = RouterMessage.newBuilder().setReport(reports.get()).build();
-                attachments.forEach(attachment -> attachment.send(report));
+                attachments.values().forEach(attachment -> attachment.send(report));
                 Thread.sleep(PERIOD);
             }
         } catch (InterruptedException e) {
@@ -86,10 +89,17 @@ public final class ConsoleLink implements AutoCloseable {
                 stream =
                         (ClientCallStreamObserver<RouterMessage>)
                                 RouterLinkGrpc.newStub(channel).attach(this);
-            } else if (message.hasReport() && !stream.isReady()) {
+            } else if (hasEnded || (message.hasReport() && !stream.isReady())) {
                 return;
             }
             stream.onNext(message);
+        }
+
+        synchronized void cancel() {
+            hasEnded = true;
+            if (stream != null) {
+                stream.cancel("no longer a voter's address", null);
+            }
         }
 
         @Override

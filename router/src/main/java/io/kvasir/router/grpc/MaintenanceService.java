@@ -5,6 +5,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.v1.ChangeControlPlaneRequest;
+import io.kvasir.proto.v1.ChangeControlPlaneResponse;
 import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.DescribeZonesRequest;
 import io.kvasir.proto.v1.Diagnostics;
@@ -141,6 +143,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public void finalizeUpgrade(
             FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> observer) {
         pass(MaintenanceGrpc.getFinalizeUpgradeMethod(), request, observer);
+    }
+
+    @Override
+    public void changeControlPlane(
+            ChangeControlPlaneRequest request,
+            StreamObserver<ChangeControlPlaneResponse> observer) {
+        pass(MaintenanceGrpc.getChangeControlPlaneMethod(), request, observer);
     }
 
     private <Q, R> void pass(MethodDescriptor<Q, R> method, Q request, StreamObserver<R> observer) {

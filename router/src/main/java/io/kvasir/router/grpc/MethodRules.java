@@ -297,6 +297,7 @@ final class MethodRules {
                         ClusterGrpc.getMovePartitionMethod(),
                         ClusterGrpc.getTransferLeaderMethod(),
                         ClusterGrpc.getChangeNodeMethod(),
+                        MaintenanceGrpc.getChangeControlPlaneMethod(),
                         MaintenanceGrpc.getFinalizeUpgradeMethod(),
                         MaintenanceGrpc.getGetDiagnosticsMethod(),
                         MaintenanceGrpc.getRecoverClusterMethod(),

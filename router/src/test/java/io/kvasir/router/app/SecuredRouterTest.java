@@ -156,6 +156,7 @@ class SecuredRouterTest {
             ScrubPartitions | kvasir:ScrubPartitions | |
             SetLeaderZone | kvasir:SetLeaderZone | |
             FinalizeUpgrade | kvasir:FinalizeUpgrade | |
+            ChangeControlPlane | kvasir:ChangeControlPlane | |
             WatchMap | kvasir:WatchMap | |
             ListOperations | kvasir:ListOperations | |
             SplitPartition | kvasir:SplitPartition | |

@@ -67,6 +67,9 @@ public record Level(int value) implements Comparable<Level> {
     /// Partitions record their scrubs.
     public static final Level SCRUBS = RULES_REPAIR;
 
+    /// Control planes follow voters that their settings lack. Only their builds need this level.
+    public static final Level VOTER_CHANGES = RULES_REPAIR;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = RULES_REPAIR;
 

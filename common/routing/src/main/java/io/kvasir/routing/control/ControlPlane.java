@@ -1,5 +1,7 @@
 package io.kvasir.routing.control;
 
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -38,7 +40,7 @@ public final class ControlPlane implements AutoCloseable {
     /// timeout.
     private static final long READ_ATTEMPT_MILLIS = 2_000;
 
-    private final List<String> addresses;
+    private final KnownAddresses addresses;
     private final Function<String, ManagedChannel> connector;
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
     private final Backoff backoff;
@@ -60,7 +62,7 @@ public final class ControlPlane implements AutoCloseable {
                             + " control-plane addresses are given; the limit is "
                             + ADDRESSES_MAX);
         }
-        this.addresses = List.copyOf(addresses);
+        this.addresses = new KnownAddresses(addresses);
         this.connector = connector;
         this.backoff = backoff;
         this.timer = timer;
@@ -74,15 +76,20 @@ public final class ControlPlane implements AutoCloseable {
         cluster = () -> cache.map().isComplete() ? cache.map().cluster() : 0;
     }
 
-    /// A channel to each address, for streams that any control plane serves.
-    public synchronized List<ManagedChannel> all() {
-        return addresses.stream().map(this::channel).toList();
+    /// A channel to each address that may be the leader's.
+    public List<Channel> all() {
+        return addresses.all().stream().map(this::learning).toList();
+    }
+
+    /// One channel to each control plane, for streams that all of them serve.
+    public List<Channel> voters() {
+        return addresses.voters().stream().<Channel>map(this::channel).toList();
     }
 
     /// Completes with the leader's response or a `RequestFailedException`.
     public <Q, R> CompletableFuture<R> call(
             MethodDescriptor<Q, R> method, Q request, boolean write, Deadline deadline) {
-        if (addresses.isEmpty()) {
+        if (target().isEmpty()) {
             return CompletableFuture.failedFuture(
                     new RequestFailedException(
                             ErrorCode.UNAVAILABLE, "no control plane is configured"));
@@ -99,6 +106,10 @@ public final class ControlPlane implements AutoCloseable {
 
     private synchronized String target() {
         return target;
+    }
+
+    private Channel learning(String address) {
+        return ClientInterceptors.intercept(channel(address), addresses);
     }
 
     private synchronized ManagedChannel channel(String address) {
@@ -118,7 +129,8 @@ public final class ControlPlane implements AutoCloseable {
                 && (channels.containsKey(leader) || channels.size() < ADDRESSES_MAX)) {
             target = leader;
         } else {
-            target = addresses.get((addresses.indexOf(at) + 1) % addresses.size());
+            List<String> known = addresses.all();
+            target = known.get((known.indexOf(at) + 1) % known.size());
         }
     }
 
@@ -156,7 +168,7 @@ public final class ControlPlane implements AutoCloseable {
                                     Deadline.after(READ_ATTEMPT_MILLIS, TimeUnit.MILLISECONDS));
             var unused =
                     UnaryCall.send(
-                                    ClusterHeader.attach(channel(at), cluster.getAsLong()),
+                                    ClusterHeader.attach(learning(at), cluster.getAsLong()),
                                     method,
                                     request,
                                     until)

@@ -1,8 +1,8 @@
 package io.kvasir.routing.map;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
@@ -15,6 +15,7 @@ import io.kvasir.routing.retry.Backoff;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,12 +27,13 @@ import org.slf4j.LoggerFactory;
 public final class MapWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MapWatcher.class);
 
-    private final List<ManagedChannel> controlPlanes;
+    private final Supplier<List<Channel>> sources;
     private final MapCache cache;
     private final Backoff backoff;
     private final ScheduledExecutorService timer;
     private final RandomGenerator random;
 
+    private List<Channel> controlPlanes;
     private int at;
     private int failures;
     private int consecutiveRejections;
@@ -39,14 +41,15 @@ public final class MapWatcher implements AutoCloseable {
     private boolean connected;
     private @Nullable Stream stream;
 
-    /// @param controlPlanes the possible sources of the stream; not closed by the watcher
+    /// @param sources the possible sources of the next stream; not closed by the watcher
     public MapWatcher(
-            List<ManagedChannel> controlPlanes,
+            Supplier<List<Channel>> sources,
             MapCache cache,
             Backoff backoff,
             ScheduledExecutorService timer,
             RandomGenerator random) {
-        this.controlPlanes = controlPlanes;
+        this.sources = sources;
+        this.controlPlanes = sources.get();
         this.cache = cache;
         this.backoff = backoff;
         this.timer = timer;
@@ -60,8 +63,9 @@ public final class MapWatcher implements AutoCloseable {
         }
         Stream next = new Stream();
         stream = next;
-        ManagedChannel channel = controlPlanes.get(at);
-        channel.resetConnectBackoff();
+        controlPlanes = sources.get();
+        at %= controlPlanes.size();
+        Channel channel = controlPlanes.get(at);
         ClientCall<WatchMapRequest, MapUpdate> call =
                 channel.newCall(ClusterGrpc.getWatchMapMethod(), CallOptions.DEFAULT);
         ClientCalls.asyncServerStreamingCall(call, WatchMapRequest.getDefaultInstance(), next);
@@ -126,7 +130,7 @@ public final class MapWatcher implements AutoCloseable {
         stream = null;
         connected = false;
         failures++;
-        at = (at + 1) % controlPlanes.size();
+        at++;
         LOG.debug("The map stream ended: {}", why);
         var unused =
                 timer.schedule(

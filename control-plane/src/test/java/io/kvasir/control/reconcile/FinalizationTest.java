@@ -1,4 +1,4 @@
-package io.kvasir.control.service;
+package io.kvasir.control.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,24 +36,28 @@ class FinalizationTest {
 
     @Test
     void namesEveryOlderServer() {
-        assertThatThrownBy(
-                        () -> Finalization.of(cluster(OLD, AFTER, AFTER), List.of("r1"), REQUESTED))
+        assertThatThrownBy(() ->
+                        LevelUpgrade.finalization(
+                                cluster(OLD, AFTER, AFTER), List.of("r1"), REQUESTED))
                 .hasMessageContainingAll("control plane c1", "node n1", "router r1");
     }
 
     @Test
     void anOlderRouterAloneBlocksIt() {
-        assertThatThrownBy(
-                        () -> Finalization.of(cluster(NEW, AFTER, AFTER), List.of("r1"), REQUESTED))
+        assertThatThrownBy(() ->
+                        LevelUpgrade.finalization(
+                                cluster(NEW, AFTER, AFTER), List.of("r1"), REQUESTED))
                 .hasMessageEndingWith(": router r1 runs an older build");
     }
 
     /// Another operator may have just stopped a server to roll it back.
     @Test
     void countsOnlyReportsAfterTheRequest() {
-        assertThat(Finalization.of(cluster(NEW, BEFORE, AFTER), List.of(), REQUESTED)).isEmpty();
-        assertThat(Finalization.of(cluster(NEW, AFTER, BEFORE), List.of(), REQUESTED)).isEmpty();
-        assertThat(Finalization.of(cluster(NEW, AFTER, AFTER), List.of(), REQUESTED))
+        assertThat(LevelUpgrade.finalization(cluster(NEW, BEFORE, AFTER), List.of(), REQUESTED))
+                .isEmpty();
+        assertThat(LevelUpgrade.finalization(cluster(NEW, AFTER, BEFORE), List.of(), REQUESTED))
+                .isEmpty();
+        assertThat(LevelUpgrade.finalization(cluster(NEW, AFTER, AFTER), List.of(), REQUESTED))
                 .contains(new Command.RaiseLevel(NEW, ID));
     }
 
