@@ -98,7 +98,9 @@ public final class Latency {
     /// @return the limit that the sample exceeds
     private static Optional<String> violation(FaultRecord fault, Sample sample, double noise) {
         if (fault.kind() == FaultKind.TIMED_RESTART) {
-            long lastedMs = (fault.healedNanos() - fault.injectedNanos()) / NANOS_PER_MS;
+            long lastedMs =
+                    (fault.healedNanos() - fault.injectedNanos()) / NANOS_PER_MS
+                            - FaultDriver.MEASURED.toMillis();
             long stallMs = Math.max(STALL_MS_MAX, lastedMs / STALL_PART);
             if (sample.failures() > 0 || sample.longestMs() > stallMs) {
                 return Optional.of("none may fail or take over " + stallMs + " ms");

@@ -114,7 +114,7 @@ class LatencyTest {
     void aRestartThatTakesMinutesMayStallForLonger() {
         var slow =
                 new FaultRecord(
-                        FaultKind.TIMED_RESTART, "all", 75 * S, 200 * S, "", Optional.empty());
+                        FaultKind.TIMED_RESTART, "all", 35 * S, 200 * S, "", Optional.empty());
         take("c", 105, 106, 4_900);
         assertThat(Latency.check(probes, List.of(slow)).holds()).isTrue();
         take("c", 105, 106, 5_100);
