@@ -26,6 +26,7 @@ import io.kvasir.proto.v1.MovePartitionRequest;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.proto.v1.OperationResponse;
 import io.kvasir.proto.v1.PartitionStatus;
+import io.kvasir.proto.v1.RaiseReplicationFactorRequest;
 import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
 import io.kvasir.proto.v1.RecoverPartitionsRequest;
@@ -36,6 +37,7 @@ import io.kvasir.proto.v1.SplitPartitionRequest;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.TransferLeaderRequest;
 import io.kvasir.proto.v1.Zones;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -138,6 +140,34 @@ public final class ClusterAdmin {
     /// Cancels a drain, so that the node can hold replicas again.
     public Operation undrain(String node) {
         return change(node, Change.UNDRAIN);
+    }
+
+    /// Moves a node's leaderships away and postpones its repair. Fails if stopping the node would
+    /// cost a partition its quorum.
+    ///
+    /// @param duration from now, at most 7 days; zero only reports on a maintenance in progress
+    /// @return an operation that has ended if the node is safe to stop
+    public Operation startMaintenance(String node, Duration duration) {
+        return command(
+                ClusterGrpc.getChangeNodeMethod(),
+                ChangeNodeRequest.newBuilder()
+                        .setNode(node)
+                        .setChange(Change.START_MAINTENANCE)
+                        .setMaintenanceMs(duration.toMillis())
+                        .build());
+    }
+
+    /// Ends a node's maintenance, so that it leads again, or is repaired if it is still down.
+    public Operation endMaintenance(String node) {
+        return change(node, Change.END_MAINTENANCE);
+    }
+
+    /// Gives every partition this many replicas, in the background. The factor cannot be lowered.
+    public void raiseReplicationFactor(int factor) {
+        var unused =
+                calls.call(
+                        MaintenanceGrpc.getRaiseReplicationFactorMethod(),
+                        RaiseReplicationFactorRequest.newBuilder().setFactor(factor).build());
     }
 
     /// Removes a stopped node that holds no replicas from the cluster.

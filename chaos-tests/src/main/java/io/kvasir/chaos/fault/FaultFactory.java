@@ -142,6 +142,7 @@ final class FaultFactory {
             case TRANSFER -> operator.transfer();
             case MOVE -> operator.move();
             case DRAIN -> operator.drain(aim.node());
+            case MAINTENANCE -> operator.maintenance(aim.node());
             case DRAIN_OUT -> operator.drainOut(aim.node());
             case REJOIN -> operator.rejoin();
             case CPU_STARVED -> machine.starved();

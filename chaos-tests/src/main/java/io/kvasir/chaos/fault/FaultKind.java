@@ -40,6 +40,8 @@ public enum FaultKind {
     MOVE(Needs.SPARE_NODE, "an operator moves a replica to another node"),
     DRAIN(Needs.SPARE_NODE, "an operator drains a node and soon cancels the drain"),
     DRAIN_OUT(Needs.SPARE_NODE, "an operator drains a node completely"),
+    MAINTENANCE(
+            Needs.NOTHING, "an operator puts a node in maintenance; it must become safe to stop"),
     REJOIN(
             Needs.SPARE_NODE_AND_NETWORK,
             "a replica moves away and back while the network is partitioned"),
@@ -183,6 +185,7 @@ public enum FaultKind {
                     MOVE,
                     DRAIN,
                     DRAIN_OUT,
+                    MAINTENANCE,
                     ARCHIVE_OUTAGE,
                     OVERLOAD,
                     REGION_CUT,

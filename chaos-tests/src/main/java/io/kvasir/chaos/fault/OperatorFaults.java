@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.launcher.ServerProcess;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ChangeNodeRequest;
 import io.kvasir.proto.v1.ChangeNodeRequest.Change;
@@ -11,6 +12,7 @@ import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.MergePartitionsRequest;
 import io.kvasir.proto.v1.MovePartitionRequest;
+import io.kvasir.proto.v1.Operation;
 import io.kvasir.proto.v1.OperationResponse;
 import io.kvasir.proto.v1.Partition;
 import io.kvasir.proto.v1.PartitionStatus;
@@ -120,6 +122,37 @@ final class OperatorFaults {
                 () -> undrained(node));
     }
 
+    Fault maintenance(ServerProcess node) {
+        var start =
+                change(node, Change.START_MAINTENANCE).toBuilder()
+                        .setMaintenanceMs(Duration.ofHours(1).toMillis())
+                        .build();
+        return new Fault(
+                node.name(),
+                Duration.ofMillis(random.nextLong(LASTS_MILLIS_MIN, LASTS_MILLIS_MAX)),
+                () -> {
+                    if (!watch.level().has(Level.MAINTENANCE)) {
+                        return "skipped below cluster level " + Level.MAINTENANCE;
+                    }
+                    // An earlier fault may have left a replica that is still being rebuilt.
+                    var _ =
+                            healing.await(
+                                    CHANGE_NANOS_MAX / 1_000_000, FaultDriver.ENTRIES_BEHIND_MAX);
+                    long begun = System.nanoTime();
+                    while (!sendWithRetries(start).getEnded()) {
+                        if (System.nanoTime() - begun > CHANGE_NANOS_MAX) {
+                            throw new IllegalStateException(sendWithRetries(start).getStep());
+                        }
+                        Thread.sleep(PAUSE_MILLIS);
+                    }
+                    return "safe to stop after " + (System.nanoTime() - begun) / 1_000_000 + " ms";
+                },
+                () ->
+                        watch.level().has(Level.MAINTENANCE)
+                                ? sendWithRetries(change(node, Change.END_MAINTENANCE)).getStep()
+                                : "");
+    }
+
     /// @throws IllegalStateException if the node still holds replicas on timeout
     private String emptied(ServerProcess node) throws InterruptedException {
         long start = System.nanoTime();
@@ -148,12 +181,11 @@ final class OperatorFaults {
         return "";
     }
 
-    private void sendWithRetries(ChangeNodeRequest change) throws InterruptedException {
+    private Operation sendWithRetries(ChangeNodeRequest change) throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
             try {
-                var _ = watch.command(ClusterGrpc.getChangeNodeMethod(), change);
-                return;
+                return watch.command(ClusterGrpc.getChangeNodeMethod(), change).getOperation();
             } catch (RequestFailedException e) {
                 if (System.nanoTime() - start > CHANGE_NANOS_MAX) {
                     throw e;

@@ -33,6 +33,7 @@ import picocli.CommandLine.Mixin;
             HealthCommand.class,
             DebugBundleCommand.class,
             LeaderZoneCommand.class,
+            ReplicationFactorCommand.class,
             RecoverClusterCommand.class
         },
         mixinStandardHelpOptions = true,
@@ -212,6 +213,7 @@ public final class ClusterCommand {
         boolean scarce = node.hasReplicasRoom() && node.getReplicasRoom() <= REPLICA_CAPACITY_LOW;
         return alive
                 + draining
+                + (node.getMaintenanceUntilMs() > 0 ? ", in maintenance" : "")
                 + (scarce ? ", memory for " + node.getReplicasRoom() + " more replicas" : "");
     }
 
@@ -250,6 +252,10 @@ public final class ClusterCommand {
                 .put("zone", node.getNode().getZone())
                 .put("alive", node.getAlive())
                 .put("draining", node.getDraining())
+                .putIf(
+                        node.getMaintenanceUntilMs() > 0,
+                        "maintenanceUntilMs",
+                        node.getMaintenanceUntilMs())
                 .put("replicas", node.hasReplicas() ? node.getReplicas() : Json.NULL)
                 .put("leaders", node.getLeaders())
                 .put("storedBytes", node.getStoredBytes())

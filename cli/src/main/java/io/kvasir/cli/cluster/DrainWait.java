@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /// A drain that lasts until its node can be stopped, across failovers of the control plane.
-record DrainWait(ClusterAdmin admin, String node, Screen screen) {
+public record DrainWait(ClusterAdmin admin, String node, Screen screen) {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final int CONSECUTIVE_FAILURES_MAX = 5;
 
     /// @return the exit status
-    int run(Deadline end) throws InterruptedException {
+    public int run(Deadline end) throws InterruptedException {
         String shown = "";
         int failures = 0;
         do {

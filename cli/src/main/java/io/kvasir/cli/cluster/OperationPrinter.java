@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Locale;
 
 /// A printer of cluster operations, as a table or JSON.
-final class OperationPrinter {
+public final class OperationPrinter {
     private OperationPrinter() {}
 
-    static void print(Screen screen, Output output, Operation taken) {
+    public static void print(Screen screen, Output output, Operation taken) {
         if (output.isJson()) {
             screen.out().println(json(taken).text());
         } else {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 /// The option that bounds a command's wait for work that the cluster does in the background.
 public final class WaitLimit {
-    private static final int STATUS_UNKNOWN = 4;
+    public static final int STATUS_UNKNOWN = 4;
 
     @Option(
             names = "--time-limit",

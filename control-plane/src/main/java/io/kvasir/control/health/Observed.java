@@ -83,7 +83,9 @@ public final class Observed {
     /// This view with a new verdict on the live nodes.
     ///
     /// @param avoidsSlow whether slow nodes are avoided, or only reported
-    public Observed judged(long nowNanos, Duration silenceMax, boolean avoidsSlow) {
+    /// @param resting the nodes in maintenance
+    public Observed judged(
+            long nowNanos, Duration silenceMax, boolean avoidsSlow, List<NodeId> resting) {
         List<NodeReport> alive =
                 reports.values().stream()
                         .filter(each -> nowNanos - each.atNanos() <= silenceMax.toNanos())
@@ -94,15 +96,21 @@ public final class Observed {
             shunned = isStopping(report) ? shunned.plus(report.node().id()) : shunned;
         }
         return new Observed(
-                sinceNanos, reports, promptClocks, groups, controlPlanes, verdict, shunned);
+                sinceNanos,
+                reports,
+                promptClocks,
+                groups,
+                controlPlanes,
+                verdict,
+                shunned.plusAll(resting));
     }
 
     public SlowNodes slowNodes() {
         return slowNodes;
     }
 
-    /// The nodes that are slow or stopping. They get no leaders, no eventual reads and, if there is
-    /// a choice, no replicas.
+    /// The nodes that are slow, stopping or in maintenance. They get no leaders, no eventual reads
+    /// and, if there is a choice, no replicas.
     public Set<NodeId> avoided() {
         return avoided;
     }

@@ -46,7 +46,8 @@ public record Operation(
         MERGE,
         UNDRAIN,
         REMOVE,
-        BACKFILL
+        BACKFILL,
+        MAINTENANCE
     }
 
     /// The identity of an operation. Its other fields change as it progresses.

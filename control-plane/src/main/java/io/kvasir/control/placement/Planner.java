@@ -34,10 +34,10 @@ public final class Planner {
             InitialPlacement.plan(overview, limits, random, draft);
             return draft.finish();
         }
-        draft.underReplicated(overview.underReplicated(limits.replicationFactor()));
+        draft.underReplicated(overview.underReplicated(limits.replicationFactor(snapshot.state())));
         Moves moves = Moves.of(overview, limits.elastic().movesMax());
         Targets targets = new Targets(overview, draft);
-        ReplicaRepair.plan(overview, limits, targets, draft);
+        ReplicaRepair.plan(overview, limits, moves, targets, draft);
         NodeEvacuation.plan(overview, limits.elastic(), moves, targets, draft);
         LeaderZone.plan(overview, draft);
         // One stage per plan: each must see the state that the previous one leaves.

@@ -6,9 +6,11 @@ import io.kvasir.control.health.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.ClusterState;
+import io.kvasir.model.cluster.NodeId;
 import io.kvasir.replication.Leadership;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -70,7 +72,8 @@ public final class LiveCluster {
 
     /// Renews the verdict on slow nodes.
     public void judgeNodes(boolean avoidsSlow) {
-        observed.updateAndGet(known -> known.judged(nowNanos(), silenceMax, avoidsSlow));
+        List<NodeId> resting = snapshot().inMaintenance();
+        observed.updateAndGet(known -> known.judged(nowNanos(), silenceMax, avoidsSlow, resting));
     }
 
     public ClusterSnapshot snapshot() {

@@ -170,6 +170,7 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
         wire.setClusterId(snapshot.state().id().map(ClusterId::toString).orElse(""))
                 .setLevel(snapshot.state().level().value())
                 .setBuildLevel(Level.OF_BUILD.value())
+                .setReplicationFactor(operators.replicationFactor(snapshot))
                 .addAllLevelWaitsFor(level.waitsFor());
         Optional<String> leader = gate.leader();
         for (Map.Entry<String, String> member : members.all().entrySet()) {
@@ -204,6 +205,8 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
                         .setAlive(snapshot.health(node.id()) == NodeHealth.ALIVE)
                         .setDraining(snapshot.state().draining().contains(node.id()))
                         .setLastHeartbeatAgeMs(-1);
+        snapshot.maintenanceEnd(node.id())
+                .ifPresent(end -> wire.setMaintenanceUntilMs(end.toEpochMilli()));
         Optional<NodeReport> report = snapshot.observed().report(node.id());
         if (report.isPresent()) {
             long age = snapshot.nowNanos() - report.get().atNanos();

@@ -2,12 +2,17 @@ package io.kvasir.control.service;
 
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.log.CommandLog;
+import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.reconcile.LevelUpgrade;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.Command;
+import io.kvasir.model.Limits;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ChangeControlPlaneRequest;
 import io.kvasir.proto.v1.ChangeControlPlaneResponse;
 import io.kvasir.proto.v1.CheckHealthRequest;
@@ -18,6 +23,8 @@ import io.kvasir.proto.v1.FinalizeUpgradeResponse;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.MaintenanceGrpc;
+import io.kvasir.proto.v1.RaiseReplicationFactorRequest;
+import io.kvasir.proto.v1.RaiseReplicationFactorResponse;
 import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
 import io.kvasir.proto.v1.RecoverPartitionsRequest;
@@ -151,6 +158,39 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                     }
                     return ChangeControlPlaneResponse.getDefaultInstance();
                 });
+    }
+
+    @Override
+    public void raiseReplicationFactor(
+            RaiseReplicationFactorRequest request,
+            StreamObserver<RaiseReplicationFactorResponse> reply) {
+        asLeader(reply, () -> raiseFactor(request.getFactor()));
+    }
+
+    private synchronized RaiseReplicationFactorResponse raiseFactor(int factor)
+            throws InterruptedException {
+        ClusterSnapshot snapshot = cluster.snapshot();
+        int now = limits.replicationFactor(snapshot.state());
+        int max = snapshot.zones().isStretched() ? now : Limits.REPLICAS_MAX;
+        if (factor < now || factor > max) {
+            throw new InvalidArgumentException(
+                    "the replication factor is %d and can only rise, up to %d; %d is out of range"
+                            .formatted(now, max, factor));
+        }
+        if (factor > now) {
+            snapshot.state().requireLevel(Level.MAINTENANCE, "changes of the replication factor");
+            int nodes = snapshot.placeableNodes().size();
+            if (nodes < factor) {
+                boolean isNew =
+                        snapshot.observed().isRecent(snapshot.nowNanos(), snapshot.silenceMax());
+                throw new RequestFailedException(
+                        isNew ? ErrorCode.UNAVAILABLE : ErrorCode.PRECONDITION_FAILED,
+                        "a replication factor of %d needs as many live nodes, but there are %d; start more"
+                                .formatted(factor, nodes));
+            }
+            Calls.run(commands, gate, new Command.RaiseReplicationFactor(factor));
+        }
+        return RaiseReplicationFactorResponse.getDefaultInstance();
     }
 
     /// A deposed leader receives no heartbeats, and would take all nodes for dead.

@@ -57,6 +57,7 @@ public final class OperatorCalls {
     private final CommandLog commands;
     private final Reconciler reconciler;
     private final InstantSource clock;
+    private final MaintenanceCalls maintenance;
 
     /// The partitions whose leader operators transferred, most recent last.
     private final SequencedSet<PartitionId> transferred = new LinkedHashSet<>();
@@ -72,6 +73,7 @@ public final class OperatorCalls {
         this.commands = commands;
         this.reconciler = reconciler;
         this.clock = clock;
+        this.maintenance = new MaintenanceCalls(cluster, gate, commands);
     }
 
     OperationResponse split(SplitPartitionRequest request) throws InterruptedException {
@@ -286,34 +288,34 @@ public final class OperatorCalls {
 
     OperationResponse change(ChangeNodeRequest request) throws InterruptedException {
         NodeId node = new NodeId(request.getNode());
-        Command command =
+        String name = node.toString();
+        return response(
                 switch (request.getChange()) {
-                    case DRAIN -> new Command.MarkNode(node, true);
-                    case UNDRAIN -> new Command.MarkNode(node, false);
-                    case REMOVE -> removal(node);
+                    case DRAIN -> {
+                        Calls.run(commands, gate, new Command.MarkNode(node, true));
+                        yield operation(
+                                Operation.Kind.DRAIN, name, "holds nothing", drainStatus(node));
+                    }
+                    case UNDRAIN -> {
+                        Calls.run(commands, gate, new Command.MarkNode(node, false));
+                        yield operation(
+                                Operation.Kind.UNDRAIN, name, "receives replicas again", "ordered");
+                    }
+                    case REMOVE -> {
+                        Calls.run(commands, gate, removal(node));
+                        yield operation(Operation.Kind.REMOVE, name, "is removed", "done");
+                    }
+                    case START_MAINTENANCE -> maintenance.start(node, request.getMaintenanceMs());
+                    case END_MAINTENANCE -> maintenance.end(node);
                     case CHANGE_UNSPECIFIED, UNRECOGNIZED ->
                             throw new InvalidArgumentException(
-                                    "the request must specify drain, undrain or remove for node "
+                                    "the request must specify drain, undrain, remove or maintenance for node "
                                             + node);
-                };
-        Calls.run(commands, gate, command);
-        return response(
-                switch (command) {
-                    case Command.RemoveNode _ ->
-                            operation(Operation.Kind.REMOVE, node.toString(), "is removed", "done");
-                    case Command.MarkNode mark when !mark.draining() ->
-                            operation(
-                                    Operation.Kind.UNDRAIN,
-                                    node.toString(),
-                                    "receives replicas again",
-                                    "ordered");
-                    default ->
-                            operation(
-                                    Operation.Kind.DRAIN,
-                                    node.toString(),
-                                    "holds nothing",
-                                    drainStatus(node));
                 });
+    }
+
+    int replicationFactor(ClusterSnapshot snapshot) {
+        return reconciler.limits().replicationFactor(snapshot.state());
     }
 
     /// Describes how many replicas must leave a node, and how many have no target.

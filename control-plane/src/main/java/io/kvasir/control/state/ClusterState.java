@@ -13,6 +13,7 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,8 @@ public final class ClusterState {
     private TreePSet<PartitionId> retired = TreePSet.empty();
     private boolean recovering;
     private @Nullable String leaderZone;
+    private TreePMap<NodeId, Instant> maintenance = TreePMap.empty();
+    private int raisedFactor;
     // Lookup indexes derived from the fields above.
     private TreePSet<TableName> dropping = TreePSet.empty();
     private TreePSet<TableName> changing = TreePSet.empty();
@@ -63,6 +66,8 @@ public final class ClusterState {
         retired = from.retired;
         recovering = from.recovering;
         leaderZone = from.leaderZone;
+        maintenance = from.maintenance;
+        raisedFactor = from.raisedFactor;
         nodes = from.nodes;
         tables = from.tables;
         partitions = from.partitions;
@@ -217,6 +222,16 @@ public final class ClusterState {
         return names;
     }
 
+    /// When each node's maintenance ends, or has expired.
+    public NavigableMap<NodeId, Instant> maintenance() {
+        return maintenance;
+    }
+
+    /// The replication factor that an operator has asked for; 0 if none has.
+    public int raisedFactor() {
+        return raisedFactor;
+    }
+
     /// The nodes being drained.
     public NavigableSet<NodeId> draining() {
         return draining;
@@ -338,6 +353,7 @@ public final class ClusterState {
             case StateRecord.NodeRemoved removed -> {
                 nodes = nodes.minus(removed.node());
                 draining = draining.minus(removed.node());
+                maintenance = maintenance.minus(removed.node());
             }
             case StateRecord.SplitPut put ->
                     splits = splits.plus(put.entry().parent(), put.entry());
@@ -356,6 +372,12 @@ public final class ClusterState {
             }
             case StateRecord.PartitionRetired gone -> retired = retired.plus(gone.id());
             case StateRecord.LeaderZonePut put -> leaderZone = put.zone();
+            case StateRecord.MaintenancePut(NodeId node, Instant until) ->
+                    maintenance =
+                            until.equals(Instant.EPOCH)
+                                    ? maintenance.minus(node)
+                                    : maintenance.plus(node, until);
+            case StateRecord.ReplicationFactorPut put -> raisedFactor = put.factor();
         }
     }
 
@@ -413,6 +435,8 @@ public final class ClusterState {
                 && retired.equals(that.retired)
                 && recovering == that.recovering
                 && Objects.equals(leaderZone, that.leaderZone)
+                && maintenance.equals(that.maintenance)
+                && raisedFactor == that.raisedFactor
                 && draining.equals(that.draining);
     }
 

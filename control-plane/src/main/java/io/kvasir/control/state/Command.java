@@ -230,4 +230,9 @@ public sealed interface Command {
 
     /// @param zone empty for no preference
     record SetLeaderZone(String zone) implements Command {}
+
+    /// @param until the epoch ends the maintenance
+    record SetMaintenance(NodeId node, Instant until) implements Command {}
+
+    record RaiseReplicationFactor(int factor) implements Command {}
 }

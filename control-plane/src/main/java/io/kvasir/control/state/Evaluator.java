@@ -71,6 +71,11 @@ public final class Evaluator {
             case Command.ReplacePartition replace -> RecoveryChanges.replace(state, replace);
             case Command.SetLeaderZone set ->
                     Evaluation.done(new StateRecord.LeaderZonePut(set.zone()));
+            case Command.SetMaintenance set -> NodeChanges.maintain(state, set);
+            case Command.RaiseReplicationFactor(int factor) ->
+                    Evaluation.done(
+                            new StateRecord.ReplicationFactorPut(
+                                    Math.max(factor, state.raisedFactor())));
         };
     }
 

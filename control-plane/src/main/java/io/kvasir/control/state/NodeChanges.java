@@ -4,8 +4,9 @@ import io.kvasir.control.state.StateRecord.NodeMarked;
 import io.kvasir.control.state.StateRecord.NodeRemoved;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
+import java.time.Instant;
 
-/// The evaluation of commands that drain, undrain and remove nodes.
+/// The evaluation of commands that drain, maintain and remove nodes.
 final class NodeChanges {
     private NodeChanges() {}
 
@@ -16,6 +17,15 @@ final class NodeChanges {
         return state.draining().contains(mark.node()) == mark.draining()
                 ? Evaluation.unchanged(new Reply.Done())
                 : Evaluation.done(new NodeMarked(mark.node(), mark.draining()));
+    }
+
+    static Evaluation maintain(ClusterState state, Command.SetMaintenance set) {
+        if (state.node(set.node()).isEmpty()) {
+            return unknown(set.node());
+        }
+        return state.maintenance().getOrDefault(set.node(), Instant.EPOCH).equals(set.until())
+                ? Evaluation.unchanged(new Reply.Done())
+                : Evaluation.done(new StateRecord.MaintenancePut(set.node(), set.until()));
     }
 
     static Evaluation remove(ClusterState state, Command.RemoveNode remove) {

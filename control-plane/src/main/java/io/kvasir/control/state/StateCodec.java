@@ -14,6 +14,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ControlEntry;
 import io.kvasir.proto.internal.v1.ControlRecord;
 import io.kvasir.proto.internal.v1.ControlSnapshot;
+import io.kvasir.proto.internal.v1.NodeMaintenance;
 import io.kvasir.proto.internal.v1.NodeMark;
 import io.kvasir.proto.internal.v1.SplitOrder;
 import java.time.Instant;
@@ -68,6 +69,8 @@ public final class StateCodec {
         wire.setRecovering(state.isRecovering());
         state.retired().forEach(id -> wire.addRetiredPartitions(id.value()));
         state.leaderZone().ifPresent(wire::setLeaderZone);
+        state.maintenance().forEach((node, until) -> wire.addMaintenances(toWire(node, until)));
+        wire.setReplicationFactor(state.raisedFactor());
         state.mark().ifPresent(mark -> wire.setCluster(toWire(mark)));
         return wire.build().toByteArray();
     }
@@ -93,6 +96,8 @@ public final class StateCodec {
                     .forEach(entry -> records.add(new StateRecord.TablePut(fromWire(entry))));
             wire.getPartitionsList()
                     .forEach(entry -> records.add(new StateRecord.PartitionPut(fromWire(entry))));
+            wire.getMaintenancesList().forEach(each -> records.add(fromWire(each)));
+            records.add(new StateRecord.ReplicationFactorPut(wire.getReplicationFactor()));
             wire.getNodeMarksList().forEach(mark -> records.add(fromWire(mark)));
             wire.getSplitsList()
                     .forEach(entry -> records.add(new StateRecord.SplitPut(fromWire(entry))));
@@ -134,6 +139,9 @@ public final class StateCodec {
                     wire.setRecoveryFinished(finished.versionMin());
             case StateRecord.PartitionRetired gone -> wire.setPartitionRetired(gone.id().value());
             case StateRecord.LeaderZonePut put -> wire.setLeaderZone(put.zone());
+            case StateRecord.MaintenancePut put ->
+                    wire.setMaintenance(toWire(put.node(), put.until()));
+            case StateRecord.ReplicationFactorPut put -> wire.setReplicationFactor(put.factor());
         }
         return wire.build();
     }
@@ -161,6 +169,9 @@ public final class StateCodec {
             case RECOVERY_FINISHED -> new StateRecord.RecoveryFinished(wire.getRecoveryFinished());
             case PARTITION_RETIRED ->
                     new StateRecord.PartitionRetired(new PartitionId(wire.getPartitionRetired()));
+            case MAINTENANCE -> fromWire(wire.getMaintenance());
+            case REPLICATION_FACTOR ->
+                    new StateRecord.ReplicationFactorPut(wire.getReplicationFactor());
             case LEADER_ZONE -> new StateRecord.LeaderZonePut(wire.getLeaderZone());
             case RECORD_NOT_SET ->
                     throw new IllegalStateException(
@@ -247,6 +258,18 @@ public final class StateCodec {
                                         .setParent(origin.parent().value())
                                         .setParentEpoch(origin.parentEpoch().value())));
         return wire.build();
+    }
+
+    private static NodeMaintenance toWire(NodeId node, Instant until) {
+        return NodeMaintenance.newBuilder()
+                .setId(node.value())
+                .setUntilMs(until.toEpochMilli())
+                .build();
+    }
+
+    private static StateRecord fromWire(NodeMaintenance wire) {
+        return new StateRecord.MaintenancePut(
+                new NodeId(wire.getId()), Instant.ofEpochMilli(wire.getUntilMs()));
     }
 
     private static NodeMark mark(NodeId node, boolean draining) {

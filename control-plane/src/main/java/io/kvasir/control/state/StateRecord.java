@@ -4,6 +4,7 @@ import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.TableName;
+import java.time.Instant;
 
 /// A single state change. Replaying it involves no decisions.
 public sealed interface StateRecord {
@@ -41,4 +42,9 @@ public sealed interface StateRecord {
     record PartitionRetired(PartitionId id) implements StateRecord {}
 
     record LeaderZonePut(String zone) implements StateRecord {}
+
+    /// @param until the epoch ends the maintenance
+    record MaintenancePut(NodeId node, Instant until) implements StateRecord {}
+
+    record ReplicationFactorPut(int factor) implements StateRecord {}
 }

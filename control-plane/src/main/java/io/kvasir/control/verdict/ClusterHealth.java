@@ -18,6 +18,7 @@ import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.replication.ReplicaStatus;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -65,6 +66,7 @@ public final class ClusterHealth {
         health.checkRegions();
         health.checkStreams();
         health.noteHeldLevel();
+        snapshot.inMaintenance().forEach(health::noteMaintenance);
         health.problems.addAll(reported);
         return HealthReports.of(health.problems);
     }
@@ -141,7 +143,7 @@ public final class ClusterHealth {
                         group.get().caughtUp().stream()
                                 .filter(each -> !snapshot.isCorrupt(entry.id(), each))
                                 .count();
-                if (sound < limits.replicationFactor()) {
+                if (sound < limits.replicationFactor(snapshot.state())) {
                     underReplicated.add(entry.id());
                 }
             } else if (entry.replicas().stream().anyMatch(each -> mayHaveLeader(entry, each))) {
@@ -172,9 +174,9 @@ public final class ClusterHealth {
                 "partition",
                 underReplicated,
                 "under-replicated, with fewer than "
-                        + limits.replicationFactor()
+                        + limits.replicationFactor(snapshot.state())
                         + " caught-up replicas",
-                snapshot.placeableNodes().size() < limits.replicationFactor()
+                snapshot.placeableNodes().size() < limits.replicationFactor(snapshot.state())
                         ? "start or add a node, and stop no other"
                         : "stop no other node until the repair ends; `kvasir operations` shows its progress");
     }
@@ -249,9 +251,21 @@ public final class ClusterHealth {
             String holders = HealthReports.named("control plane", snapshot.levelHolders());
             String reason = "the level is held at " + snapshot.state().level() + " by " + holders;
             String next = "run `kvasir cluster finalize-upgrade`, or roll back";
-            HealthProblem held = HealthReports.degraded("level-held", reason, next);
-            problems.add(held.toBuilder().setVerdict(HealthReport.Verdict.HEALTHY).build());
+            notice("level-held", reason, next);
         }
+    }
+
+    private void noteMaintenance(NodeId node) {
+        Instant end = snapshot.maintenanceEnd(node).orElseThrow();
+        notice(
+                "node-maintenance",
+                "node " + node + " is in maintenance until " + end,
+                "run `kvasir node end-maintenance " + node + "` when it is back");
+    }
+
+    private void notice(String code, String reason, String nextStep) {
+        HealthProblem problem = HealthReports.degraded(code, reason, nextStep);
+        problems.add(problem.toBuilder().setVerdict(HealthReport.Verdict.HEALTHY).build());
     }
 
     private boolean sharesRegion(PartitionEntry entry) {

@@ -62,7 +62,7 @@ class SlowNodesTest {
                 each.uptime = each.uptime.plusSeconds(1);
                 observed = each.silent ? observed : observed.with(each.report(nowNanos));
             }
-            observed = observed.judged(nowNanos, SILENCE_MAX, avoidsSlow);
+            observed = observed.judged(nowNanos, SILENCE_MAX, avoidsSlow, List.of());
             machines.forEach(each -> each.avoided = observed.avoided().contains(each.id));
         }
         return observed.avoided().stream().map(NodeId::value).toList();

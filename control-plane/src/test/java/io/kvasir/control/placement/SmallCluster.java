@@ -175,7 +175,7 @@ final class SmallCluster {
                                             .withDelays(delays(node.id())));
                 }
             }
-            observed = observed.judged(NOW_NANOS, SILENCE_MAX, true);
+            observed = observed.judged(NOW_NANOS, SILENCE_MAX, true, List.of());
         }
         return new ClusterSnapshot(
                 state, observed, NOW_NANOS, SILENCE_MAX, Instant.EPOCH.plusNanos(NOW_NANOS), zones);

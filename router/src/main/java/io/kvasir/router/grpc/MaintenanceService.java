@@ -15,6 +15,8 @@ import io.kvasir.proto.v1.FinalizeUpgradeResponse;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.MaintenanceGrpc;
+import io.kvasir.proto.v1.RaiseReplicationFactorRequest;
+import io.kvasir.proto.v1.RaiseReplicationFactorResponse;
 import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
 import io.kvasir.proto.v1.RecoverPartitionsRequest;
@@ -150,6 +152,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             ChangeControlPlaneRequest request,
             StreamObserver<ChangeControlPlaneResponse> observer) {
         pass(MaintenanceGrpc.getChangeControlPlaneMethod(), request, observer);
+    }
+
+    @Override
+    public void raiseReplicationFactor(
+            RaiseReplicationFactorRequest request,
+            StreamObserver<RaiseReplicationFactorResponse> observer) {
+        pass(MaintenanceGrpc.getRaiseReplicationFactorMethod(), request, observer);
     }
 
     private <Q, R> void pass(MethodDescriptor<Q, R> method, Q request, StreamObserver<R> observer) {

@@ -300,6 +300,7 @@ final class MethodRules {
                         MaintenanceGrpc.getChangeControlPlaneMethod(),
                         MaintenanceGrpc.getFinalizeUpgradeMethod(),
                         MaintenanceGrpc.getGetDiagnosticsMethod(),
+                        MaintenanceGrpc.getRaiseReplicationFactorMethod(),
                         MaintenanceGrpc.getRecoverClusterMethod(),
                         MaintenanceGrpc.getRecoverPartitionsMethod(),
                         MaintenanceGrpc.getScrubPartitionsMethod(),

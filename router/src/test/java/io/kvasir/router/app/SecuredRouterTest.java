@@ -155,6 +155,7 @@ class SecuredRouterTest {
             RecoverPartitions | kvasir:RecoverPartitions | |
             ScrubPartitions | kvasir:ScrubPartitions | |
             SetLeaderZone | kvasir:SetLeaderZone | |
+            RaiseReplicationFactor | kvasir:RaiseReplicationFactor | |
             FinalizeUpgrade | kvasir:FinalizeUpgrade | |
             ChangeControlPlane | kvasir:ChangeControlPlane | |
             WatchMap | kvasir:WatchMap | |

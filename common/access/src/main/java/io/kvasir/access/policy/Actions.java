@@ -45,7 +45,7 @@ public final class Actions {
 """
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
             GetDiagnostics RecoverCluster RecoverPartitions ScrubPartitions SetLeaderZone
-            FinalizeUpgrade ChangeControlPlane
+            FinalizeUpgrade ChangeControlPlane RaiseReplicationFactor
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
 """;
 

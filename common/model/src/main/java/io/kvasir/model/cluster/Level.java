@@ -70,6 +70,9 @@ public record Level(int value) implements Comparable<Level> {
     /// Control planes follow voters that their settings lack. Only their builds need this level.
     public static final Level VOTER_CHANGES = RULES_REPAIR;
 
+    /// The control plane stores nodes' maintenance and a raised replication factor.
+    public static final Level MAINTENANCE = RULES_REPAIR;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = RULES_REPAIR;
 

@@ -259,7 +259,8 @@ public final class Settings {
                 : duration.toMillis() + "ms";
     }
 
-    private static Duration parseDuration(String text) {
+    /// @throws IllegalArgumentException unless the text is like `500ms`, `10s`, `5m` or `24h`
+    public static Duration parseDuration(String text) {
         int unitAt = 0;
         while (unitAt < text.length() && Character.isDigit(text.charAt(unitAt))) {
             unitAt++;

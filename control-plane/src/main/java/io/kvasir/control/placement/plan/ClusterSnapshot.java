@@ -60,6 +60,17 @@ public record ClusterSnapshot(
                 .filter(node -> health(node) != NodeHealth.DEAD);
     }
 
+    /// When the node's maintenance ends; empty if it has none.
+    public Optional<Instant> maintenanceEnd(NodeId node) {
+        return Optional.ofNullable(state.maintenance().get(node)).filter(now::isBefore);
+    }
+
+    public List<NodeId> inMaintenance() {
+        return state.maintenance().keySet().stream()
+                .filter(node -> maintenanceEnd(node).isPresent())
+                .toList();
+    }
+
     /// The live nodes, ordered by id.
     public List<Node> aliveNodes() {
         return state.nodes().values().stream()

@@ -1,5 +1,6 @@
 package io.kvasir.control.placement.plan;
 
+import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.Limits;
 
 /// The placement settings and the limit on a plan's size.
@@ -28,6 +29,11 @@ public record PlacementLimits(
         require("initialNodes", initialNodes, replicationFactor, Integer.MAX_VALUE);
         require("initialPartitions", initialPartitions, 0, INITIAL_PARTITIONS_MAX);
         require("actionsMax", actionsMax, 1, Integer.MAX_VALUE);
+    }
+
+    /// The setting, unless an operator has raised it.
+    public int replicationFactor(ClusterState state) {
+        return Math.max(replicationFactor, state.raisedFactor());
     }
 
     private static void require(String name, int value, int min, int max) {

@@ -72,7 +72,8 @@ public final class PlanExplainer {
 
     private void replicas() {
         Plan.Draft draft = new Plan.Draft(1);
-        ReplicaRepair.plan(overview, limits, new Targets(overview, draft), draft);
+        Moves moves = Moves.of(overview, limits.elastic().movesMax());
+        ReplicaRepair.plan(overview, limits, moves, new Targets(overview, draft), draft);
         report("repair", draft.finish());
         if (seen.isSettled()) {
             reasons.add(

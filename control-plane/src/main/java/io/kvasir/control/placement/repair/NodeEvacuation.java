@@ -59,8 +59,9 @@ public final class NodeEvacuation {
 
     private boolean isLost(NodeId node) {
         ClusterSnapshot snapshot = overview.snapshot();
-        return snapshot.observed().silentNanos(node, snapshot.nowNanos())
-                > Math.max(limits.repairAfter().toNanos(), snapshot.silenceMax().toNanos());
+        return snapshot.maintenanceEnd(node).isEmpty()
+                && snapshot.observed().silentNanos(node, snapshot.nowNanos())
+                        > Math.max(limits.repairAfter().toNanos(), snapshot.silenceMax().toNanos());
     }
 
     /// @param silent the node sends no heartbeats; it may still be replicating, if it is or was cut

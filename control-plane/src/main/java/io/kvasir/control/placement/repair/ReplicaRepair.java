@@ -3,6 +3,7 @@ package io.kvasir.control.placement.repair;
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.placement.plan.Action;
+import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.PlacementLimits;
@@ -29,20 +30,32 @@ import java.util.stream.Stream;
 public final class ReplicaRepair {
     private final Overview overview;
     private final PlacementLimits limits;
+    private final int factor;
+    private final Moves moves;
     private final Targets targets;
     private final Plan.Draft draft;
 
     private ReplicaRepair(
-            Overview overview, PlacementLimits limits, Targets targets, Plan.Draft draft) {
+            Overview overview,
+            PlacementLimits limits,
+            Moves moves,
+            Targets targets,
+            Plan.Draft draft) {
         this.overview = overview;
         this.limits = limits;
+        this.factor = limits.replicationFactor(overview.snapshot().state());
+        this.moves = moves;
         this.targets = targets;
         this.draft = draft;
     }
 
     public static void plan(
-            Overview overview, PlacementLimits limits, Targets targets, Plan.Draft draft) {
-        ReplicaRepair repair = new ReplicaRepair(overview, limits, targets, draft);
+            Overview overview,
+            PlacementLimits limits,
+            Moves moves,
+            Targets targets,
+            Plan.Draft draft) {
+        ReplicaRepair repair = new ReplicaRepair(overview, limits, moves, targets, draft);
         for (PartitionView seen : overview.partitions()) {
             if (draft.isFull()) {
                 return;
@@ -54,7 +67,7 @@ public final class ReplicaRepair {
     private void consider(PartitionView seen) {
         PartitionEntry entry = seen.entry();
         Optional<ReplicaId> lost = firstLost(entry).or(() -> firstCorrupt(entry));
-        boolean complete = entry.replicas().size() >= limits.replicationFactor();
+        boolean complete = entry.replicas().size() >= factor;
         if (lost.isEmpty() && complete) {
             noteSilentNodes(entry);
             return;
@@ -174,6 +187,15 @@ public final class ReplicaRepair {
                             + entry.replicas());
             return;
         }
+        // A raised factor would otherwise copy all partitions at once.
+        boolean grows = entry.replicas().size() >= limits.replicationFactor();
+        if (grows && !moves.isAllowed()) {
+            draft.reject(
+                    entry.id(),
+                    "a new replica",
+                    "the limit of concurrent moves (moves-max) is reached");
+            return;
+        }
         Optional<Node> target = target(entry);
         if (target.isEmpty()) {
             draft.reject(
@@ -186,13 +208,16 @@ public final class ReplicaRepair {
         List<ReplicaId> grown = new ArrayList<>(entry.replicas());
         grown.add(new ReplicaId(node.id(), node.storageId()));
         overview.given(node.id(), entry);
+        if (grows) {
+            moves.add(entry, node.id());
+        }
         draft.add(
                 new Action(
                         new Command.ChangeReplicas(
                                 entry.id(), entry.replicas(), grown, entry.preferredLeader()),
                         entry.replicas().size()
                                 + " replicas of "
-                                + limits.replicationFactor()
+                                + factor
                                 + "; node "
                                 + node.id()
                                 + " is the eligible node with the fewest replicas"));

@@ -23,7 +23,7 @@ public final class SplitSize {
     /// In bytes; never above `split-size`.
     public static long of(Overview overview, PlacementLimits limits) {
         int nodes = overview.placeableNodes().size();
-        if (nodes <= limits.replicationFactor()) {
+        if (nodes <= limits.replicationFactor(overview.snapshot().state())) {
             return limits.elastic().splitBytes();
         }
         double stored = 0;
