@@ -4,52 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.KvasirProcess.Ran;
-import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.runtime.file.DirectoryContent;
-import io.kvasir.runtime.port.LoopbackPorts;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The control plane tasks of docs/OPERATIONS.md, on separate processes and under load. The node
 /// and the router know only the first control plane, and never restart.
-@Tag("soak")
-@Timeout(900)
-class ControlPlaneChangesIT {
-    private static final Duration WAIT = Duration.ofMinutes(3);
-    private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final Executor THREADS = Thread::startVirtualThread;
-
-    @TempDir Path directory;
-
-    private final AtomicBoolean stopped = new AtomicBoolean();
-    private LocalCluster cluster;
-
-    @AfterEach
-    void stop() {
-        stopped.set(true);
-        cluster.killAll();
-    }
-
+class ControlPlaneChangesIT extends OperatorTasks {
     @Test
     void growsShrinksAndReplacesWithoutAFailedRequest() throws Exception {
         startWithOne();
-        CompletableFuture<Integer> load = CompletableFuture.supplyAsync(this::load, THREADS);
 
         join(List.of(1, 2, 3), 2, 3);
         assertThat(atOnce("control-plane add control-plane-2", "control-plane add control-plane-3"))
@@ -63,16 +34,11 @@ class ControlPlaneChangesIT {
 
         ok("table create Later -p id");
         ok("item put Later id=a");
-        stopped.set(true);
-        assertThat(load.get()).isPositive();
+        requireNoFailedRequest();
     }
 
     private void startWithOne() {
-        cluster =
-                LocalCluster.create(
-                        directory,
-                        LocalLayout.of(5, 1, 1),
-                        new LoopbackPorts(new SplittableRandom()));
+        create(LocalLayout.of(5, 1, 1));
         controlPlane(1).change("peers", Optional.empty());
         controlPlane(1).start();
         for (ServerProcess server : cluster.servers()) {
@@ -81,9 +47,7 @@ class ControlPlaneChangesIT {
                 server.start();
             }
         }
-        cluster.servers(Role.ROUTER).getFirst().awaitReady(WAIT);
-        ok("cluster health --wait 120");
-        ok("table create Load -p id");
+        startLoad();
     }
 
     /// The leader is killed as soon as it logs the start of the change.
@@ -173,18 +137,6 @@ class ControlPlaneChangesIT {
                                 .collect(Collectors.joining(",")));
     }
 
-    /// Returns the number of writes; fails at the first failed request.
-    private int load() {
-        int writes = 0;
-        while (!stopped.get()) {
-            ok("item put Load id=k" + writes);
-            ok("item get Load id=k" + writes + " --strong");
-            writes++;
-            LockSupport.parkNanos(PAUSE.toNanos());
-        }
-        return writes;
-    }
-
     private List<String> voters(String state) {
         return run("control-plane list")
                 .out()
@@ -200,24 +152,5 @@ class ControlPlaneChangesIT {
 
     private String address(int number, String port) {
         return LocalLayout.HOST + ":" + controlPlane(number).setting(port);
-    }
-
-    private List<Ran> atOnce(String one, String other) throws Exception {
-        CompletableFuture<Ran> first = inBackground(one);
-        Ran second = run(other);
-        return List.of(first.get(), second);
-    }
-
-    private CompletableFuture<Ran> inBackground(String line) {
-        return CompletableFuture.supplyAsync(() -> run(line), THREADS);
-    }
-
-    private void ok(String line) {
-        Ran ran = run(line);
-        assertThat(ran.status()).as("%s: %s", line, ran).isZero();
-    }
-
-    private Ran run(String line) {
-        return KvasirProcess.run((line + " -e " + cluster.endpoints().getFirst()).split(" ", -1));
     }
 }
