@@ -1,6 +1,6 @@
 # All values of the chart; see README.md. Unknown names are rejected.
 #
-# Each `settings` map takes the settings in docs/OPERATIONS.md, except those that the chart sets: names, addresses, ports, paths
+# Each `settings` map takes the settings in docs/SETTINGS.md, except those that the chart sets: names, addresses, ports, paths
 # and TLS modes. `topologySpreadConstraints` replace the default even spread across zones, and need no `labelSelector`.
 
 image:

@@ -1,4 +1,4 @@
-# Settings of kvasir-control-plane. `kvasir control-plane --show-settings` prints all, docs/OPERATIONS.md explains them.
+# Settings of kvasir-control-plane. `kvasir control-plane --show-settings` prints all, docs/SETTINGS.md explains them.
 id: cp1
 data: /var/lib/kvasir/control-plane
 

@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/// A check of the metrics in docs/OPERATIONS.md against those that servers export.
+/// A check of the metrics in docs/METRICS.md against those that servers export.
 final class MetricsDocument {
-    private static final Path FILE = Path.of("..", "docs", "OPERATIONS.md");
+    private static final Path FILE = Path.of("..", "docs", "METRICS.md");
     private static final Pattern ROW =
             Pattern.compile("(?m)^\\| ([a-z, ]+) \\| (`kvasir\\..*?) \\|");
     private static final Pattern NAME = Pattern.compile("`(kvasir\\.[a-z.]+)`");

@@ -13,20 +13,25 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Tests that docs/OPERATIONS.md covers every setting and metric.
+/// Tests that docs/SETTINGS.md and docs/METRICS.md cover every setting and metric.
 class OperationsDocumentTest {
     private static final Pattern METER = Pattern.compile("\"(kvasir\\.[a-z.]+[a-z])\"");
-    private static final String TEXT =
-            Repository.text(Repository.ROOT.resolve("docs/OPERATIONS.md"));
+    private static final String SETTINGS =
+            Repository.text(Repository.ROOT.resolve("docs/SETTINGS.md"));
+    private static final String METRICS =
+            Repository.text(Repository.ROOT.resolve("docs/METRICS.md"));
 
     private static void assertSettings(String heading, Consumer<Settings> from) {
         Settings settings = Settings.load(Optional.empty(), Map.of(), Map.of());
         from.accept(settings);
-        int start = TEXT.indexOf("### " + heading);
-        assertThat(start).as(heading).isPositive();
-        String part = TEXT.substring(start, TEXT.indexOf("\n#", start + 4));
+        String part =
+                Stream.of(SETTINGS.split("(?m)^#+ "))
+                        .filter(section -> section.startsWith(heading))
+                        .collect(Collectors.joining());
         for (Settings.Described each : settings.described()) {
             assertThat(part).as("setting of the " + heading).contains("`" + each.key() + "`");
         }
@@ -56,7 +61,7 @@ class OperationsDocumentTest {
         }
         assertThat(meters).hasSizeGreaterThan(30);
         for (String meter : meters) {
-            assertThat(TEXT).contains("`" + meter + "`");
+            assertThat(METRICS).contains("`" + meter + "`");
         }
     }
 }

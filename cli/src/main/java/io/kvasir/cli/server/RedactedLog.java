@@ -42,7 +42,7 @@ final class RedactedLog extends AppenderBase<ILoggingEvent> {
     /// Loggers that see no items. Their arguments are kept, except for partition boundaries.
     private static final Pattern PLACEMENT =
             Pattern.compile(
-                    "io\\.kvasir\\.(control\\.(app|reconcile)|replication|node\\.app|routing\\.map)\\..*");
+                    "io\\.kvasir\\.(control\\.(app|reconcile)|replication|node\\.app|routing\\.map|runtime\\.diagnostics)\\..*");
 
     /// Longer than a storage or cluster id, and shorter than a key's keyspace and hash.
     private static final Pattern KEY = Pattern.compile("\\p{XDigit}{18,}");

@@ -32,7 +32,7 @@ abstract class ServerCommand<C> implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "A YAML settings file; see docs/OPERATIONS.md for the keys.")
+            description = "A YAML settings file; see docs/SETTINGS.md for the keys.")
     private @Nullable Path file;
 
     @Option(

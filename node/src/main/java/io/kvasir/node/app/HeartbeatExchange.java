@@ -10,11 +10,9 @@ import io.kvasir.node.scrub.Scrubber;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
-import io.kvasir.proto.internal.v1.NodeDelays;
-import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.tls.ServerTls;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /// The content of a node's heartbeats. It builds a report from the node's components, and hands the
 /// control plane's response to them.
@@ -29,8 +27,9 @@ final class HeartbeatExchange {
     private final Assignments assignments;
     private final DiskSpace disk;
     private final ServerTls tls;
-    private final InspectionService inspection;
-    private final Supplier<NodeDelays> delays;
+
+    /// Adds what the node reports about its process.
+    private final Consumer<HeartbeatRequest.Builder> diagnostics;
 
     HeartbeatExchange(
             Node node,
@@ -43,8 +42,7 @@ final class HeartbeatExchange {
             Assignments assignments,
             DiskSpace disk,
             ServerTls tls,
-            InspectionService inspection,
-            Supplier<NodeDelays> delays) {
+            Consumer<HeartbeatRequest.Builder> diagnostics) {
         this.node = node;
         this.replicas = replicas;
         this.indexes = indexes;
@@ -55,8 +53,7 @@ final class HeartbeatExchange {
         this.assignments = assignments;
         this.disk = disk;
         this.tls = tls;
-        this.inspection = inspection;
-        this.delays = delays;
+        this.diagnostics = diagnostics;
     }
 
     void reportTo(ControlPlaneLink link) {
@@ -81,10 +78,9 @@ final class HeartbeatExchange {
                         .setDiskBytes(disk.totalBytes())
                         .setDiskFreeBytes(disk.freeBytes())
                         .setTls(tls.status())
-                        .setServer(inspection.server())
-                        .setDelays(delays.get())
                         .setReplicasRoom(replicas.replicaCapacity());
         CpuLoad.MACHINE.recent().ifPresent(report::setCpuLoad);
+        diagnostics.accept(report);
         membership.report(report);
         if (withInventory) {
             report.setInventory(RecoveryReports.inventory(replicas, assignments));

@@ -3,6 +3,7 @@ package io.kvasir.node.app;
 import com.sun.management.OperatingSystemMXBean;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
 import io.kvasir.runtime.tls.TlsConfig;
@@ -113,14 +114,16 @@ public record NodeConfig(
             Duration stalenessMax,
             Duration electionMin,
             Duration electionMax,
-            Duration scrubPeriod) {
+            Duration scrubPeriod,
+            Duration slowRequest) {
         public static final Timing DEFAULT =
                 new Timing(
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(5),
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(2),
-                        Duration.ofDays(7));
+                        Duration.ofDays(7),
+                        SlowRequests.THRESHOLD_DEFAULT);
     }
 
     public NodeConfig {
@@ -159,7 +162,8 @@ public record NodeConfig(
                         settings.duration("staleness-max", Timing.DEFAULT.stalenessMax()),
                         settings.duration("election-timeout-min", Timing.DEFAULT.electionMin()),
                         settings.duration("election-timeout-max", Timing.DEFAULT.electionMax()),
-                        settings.duration("scrub-period", Timing.DEFAULT.scrubPeriod())),
+                        settings.duration("scrub-period", Timing.DEFAULT.scrubPeriod()),
+                        SlowRequests.threshold(settings)),
                 settings.bytes("copy-rate", COPY_BYTES_PER_SECOND_DEFAULT),
                 settings.bytes("change-logs-max", 0),
                 TlsConfig.forMember(settings),

@@ -2,94 +2,71 @@ package io.kvasir.node.app;
 
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
+import io.kvasir.node.proposer.ClusterClock;
 import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.cache.ItemCache;
 import io.kvasir.replication.ReplicaStatus;
+import io.kvasir.runtime.http.Gauges;
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Locale;
-import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /// Metrics aggregated over all replicas on this node.
 final class NodeMetrics {
+    private final MeterRegistry registry;
+    private final Gauges gauges;
     private final Replicas replicas;
 
-    private NodeMetrics(Replicas replicas) {
+    NodeMetrics(MeterRegistry registry, Replicas replicas) {
+        this.registry = registry;
+        this.gauges = new Gauges(registry);
         this.replicas = replicas;
     }
 
-    static void bind(MeterRegistry registry, ChangeLogQuota quota) {
-        Gauge.builder("kvasir.node.changes.bytes", quota::bytes)
-                .description("Disk space of the changes that streams and change logs retain")
-                .register(registry);
+    void bind(IndexFeeder indexes, ClusterClock clock, DelayProbes probes, ChangeLogQuota quota) {
+        bindReplicas();
+        gauges.add("kvasir.node.changes.bytes", "Disk space of retained changes", quota::bytes);
         FunctionCounter.builder("kvasir.node.changes.trims", quota, ChangeLogQuota::trims)
                 .description("Requests to discard changes early, because of their size")
                 .register(registry);
+        gauges.seconds(
+                "kvasir.clock.offset",
+                "How far the machine's clock is ahead of the cluster time",
+                () -> clock.offsetMillis() / 1e3);
+        gauges.seconds(
+                "kvasir.index.lag",
+                "Age of the oldest change that a global index does not show yet",
+                () -> indexLag(indexes, clock.millis()));
+        String delay = "kvasir.node.delay";
+        gauges.seconds(delay, "Probed delays", () -> probes.syncNanos() / 1e9, "cause", "syncs");
+        gauges.seconds(delay, "Probed delays", () -> probes.pauseNanos() / 1e9, "cause", "pauses");
     }
 
-    static void bind(MeterRegistry registry, Replicas replicas) {
-        NodeMetrics metrics = new NodeMetrics(replicas);
+    private void bindReplicas() {
         for (ReplicaStatus.Role role : ReplicaStatus.Role.values()) {
-            Gauge.builder("kvasir.node.replicas", metrics, its -> its.count(role))
-                    .description("Replicas on this node, by role")
-                    .tag("role", role.name().toLowerCase(Locale.ROOT))
-                    .strongReference(true)
-                    .register(registry);
+            String name = role.name().toLowerCase(Locale.ROOT);
+            gauges.add("kvasir.node.replicas", "Replicas by role", () -> count(role), "role", name);
         }
-        Gauge.builder("kvasir.node.background.share", () -> replicas.pacer().share(Priority.NORMAL))
-                .description("Share of its full speed at which background work may run")
-                .register(registry);
-        Gauge.builder("kvasir.node.replicas.quarantined", metrics, NodeMetrics::quarantined)
-                .description("Replicas quarantined because of corruption")
-                .strongReference(true)
-                .register(registry);
-        Gauge.builder("kvasir.node.replicas.room", replicas, Replicas::replicaCapacity)
-                .description("Additional replicas that fit in this node's memory")
-                .strongReference(true)
-                .register(registry);
+        gauges.add(
+                "kvasir.node.background.share",
+                "Share of its full speed at which background work may run",
+                () -> replicas.pacer().share(Priority.NORMAL));
+        gauges.add("kvasir.node.replicas.quarantined", "Corrupt replicas", this::quarantined);
+        gauges.add("kvasir.node.replicas.room", "Replicas that fit", replicas::replicaCapacity);
         FunctionCounter.builder("kvasir.expiry.deleted", replicas, Replicas::expiredItems)
                 .description("Items that this node deleted by TTL")
                 .register(registry);
-        Gauge.builder("kvasir.raft.apply.lag.entries", metrics, NodeMetrics::applyLag)
-                .description("Committed but unapplied entries, maximum over local replicas")
-                .strongReference(true)
-                .register(registry);
-        Gauge.builder("kvasir.raft.follower.lag.entries", metrics, NodeMetrics::followerLag)
-                .description(
-                        "Committed entries not yet acknowledged by the slowest"
-                                + " follower of a partition led here")
-                .strongReference(true)
-                .register(registry);
-        Gauge.builder("kvasir.raft.leader.contact.age", metrics, NodeMetrics::contactAge)
-                .description(
-                        "Time since contact with the leader (on a leader, with a quorum),"
-                                + " maximum over local replicas")
-                .baseUnit("seconds")
-                .strongReference(true)
-                .register(registry);
-        Gauge.builder("kvasir.raft.committed.entries", metrics, NodeMetrics::committed)
-                .description("Sum of the commit indexes of all replicas here")
-                .strongReference(true)
-                .register(registry);
-        Gauge.builder("kvasir.proposer.queue.operations", metrics, NodeMetrics::waiting)
-                .description("Operations queued for evaluation, over all partitions")
-                .strongReference(true)
-                .register(registry);
-    }
-
-    /// @param nowMs the cluster time, which timestamps changes
-    static void bind(MeterRegistry registry, IndexFeeder indexes, LongSupplier nowMs) {
-        Gauge.builder("kvasir.index.lag", indexes, each -> indexLag(each, nowMs.getAsLong()))
-                .description(
-                        "Age of the oldest change in partitions led here that a global index does"
-                                + " not show yet")
-                .baseUnit("seconds")
-                .strongReference(true)
-                .register(registry);
+        gauges.add("kvasir.raft.apply.lag.entries", "Most unapplied entries", this::applyLag);
+        gauges.add("kvasir.raft.follower.lag.entries", "Largest follower lag", this::followerLag);
+        gauges.seconds(
+                "kvasir.raft.leader.contact.age",
+                "Longest time since contact with a leader or, on a leader, with a quorum",
+                this::contactAge);
+        gauges.add("kvasir.raft.committed.entries", "Sum of the commit indexes", this::committed);
+        gauges.add("kvasir.proposer.queue.operations", "Queued writes", this::waiting);
     }
 
     private static double indexLag(IndexFeeder indexes, long nowMs) {
@@ -149,16 +126,5 @@ final class NodeMetrics {
 
     private long waiting() {
         return replicas.all().stream().mapToLong(each -> each.proposer().waiting()).sum();
-    }
-
-    static void bind(MeterRegistry registry, DelayProbes probes) {
-        Gauge.builder("kvasir.node.delay", () -> probes.syncNanos() / 1e9)
-                .tag("cause", "syncs")
-                .baseUnit("seconds")
-                .register(registry);
-        Gauge.builder("kvasir.node.delay", () -> probes.pauseNanos() / 1e9)
-                .tag("cause", "pauses")
-                .baseUnit("seconds")
-                .register(registry);
     }
 }

@@ -28,6 +28,7 @@ final class RaftMetrics implements ReplicationMetrics {
     private final Timer installs;
     private final Counter installsFailed;
     private final Counter stepDowns;
+    private volatile long syncNanos;
 
     RaftMetrics(MeterRegistry registry) {
         committed = histogram(registry, "kvasir.raft.append", "From append to commit and apply");
@@ -114,6 +115,12 @@ final class RaftMetrics implements ReplicationMetrics {
     public void logsSynced(int logs, long nanos) {
         syncs.record(nanos, TimeUnit.NANOSECONDS);
         syncedLogs.record(logs);
+        syncNanos = nanos;
+    }
+
+    /// The duration of the latest log sync.
+    long syncNanos() {
+        return syncNanos;
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.kvasir.node.service.DiskReads;
 import io.kvasir.node.service.GrpcLeaderReadIndex;
 import io.kvasir.node.service.GrpcSnapshotSource;
 import io.kvasir.node.service.RequestMetrics;
+import io.kvasir.node.service.SlowRequestWatch;
 import io.kvasir.node.service.StorageService;
 import io.kvasir.node.service.TransferService;
 import io.kvasir.node.store.NodeStore;
@@ -42,6 +43,7 @@ import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
 import io.kvasir.replication.ratis.transport.PeerTls;
 import io.kvasir.runtime.diagnostics.InspectionService;
+import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.http.Metrics;
@@ -106,6 +108,8 @@ public final class StorageNode implements AutoCloseable {
     private final ServerTls tls;
     private final InspectionService inspection;
     private final ReplicaId self;
+    private final RaftMetrics raftMetrics;
+    private final SlowRequests slowRequests;
     private final DiskSpace disk;
     private final DiskMonitor diskMonitor;
     private final Replicas replicas;
@@ -218,6 +222,7 @@ public final class StorageNode implements AutoCloseable {
         this.disk = disk;
         this.config = config;
         this.faults = faults;
+        slowRequests = new SlowRequests(id().value(), config.timing().slowRequest());
         try {
             DataDirectory directory =
                     parts.add(DataDirectory.open(config.data(), config.id(), new SecureRandom()));
@@ -225,8 +230,8 @@ public final class StorageNode implements AutoCloseable {
             registry = Metrics.registry("node", config.id().value());
             tls = parts.add(ServerTls.start(config.tls(), Role.MEMBER, config.bind(), registry));
             inspection = new InspectionService("node", config.id().value(), registry);
+            raftMetrics = new RaftMetrics(registry);
             diskMonitor = new DiskMonitor(disk, config.data());
-            disk.bind(registry);
             RocksNodeStore rocks =
                     parts.add(RocksNodeStore.open(directory.store(), memory(config, hooks), disk));
             assignments = new Assignments(directory);
@@ -245,10 +250,7 @@ public final class StorageNode implements AutoCloseable {
                             new GrpcLeaderReadIndex(
                                     this::addressOf, membership.cluster(), tls.credentials()));
             replicas = replicas(cached(rocks), raft, proposers, lookups, hooks);
-            rocks.paceCompactions(() -> replicas.pacer().share(Priority.HIGH));
-            NodeMetrics.bind(registry, replicas);
             indexes = indexFeeder(config, hooks);
-            NodeMetrics.bind(registry, indexes, clusterClock::millis);
             indexSweeps =
                     new OnDemandLoop(
                             threads.loop("index-"), INDEX_SWEEPS, threads.guarded(indexes::sweep));
@@ -276,8 +278,10 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private void guardDisk(RocksNodeStore rocks) {
+        rocks.paceCompactions(() -> replicas.pacer().share(Priority.HIGH));
         replicas.admitBy(
                 new DiskAdmission(id().value(), diskMonitor, id -> capacity.of(id).table()));
+        disk.bind(registry);
         diskMonitor.bind(registry);
         diskMonitor.start(threads, parts, new Reclaimer(rocks));
     }
@@ -310,8 +314,10 @@ public final class StorageNode implements AutoCloseable {
                 assignments,
                 disk,
                 tls,
-                inspection,
-                this::delays);
+                report ->
+                        report.setServer(inspection.server())
+                                .setDelays(delays())
+                                .addAllSlowRequests(slowRequests.recent()));
     }
 
     private NodeDelays delays() {
@@ -326,7 +332,6 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private void startProbes(Path syncFile) {
-        NodeMetrics.bind(registry, probes);
         threads.every(threads.loop("pause-probe-"), DelayProbes.TICK, probes::tick);
         threads.every(
                 threads.loop("ping-"),
@@ -468,6 +473,10 @@ public final class StorageNode implements AutoCloseable {
                         config.timing().stalenessMax(),
                         config.timing().electionMin(),
                         new RequestMetrics(registry),
+                        new SlowRequestWatch(
+                                slowRequests,
+                                id -> capacity.of(id).table(),
+                                raftMetrics::syncNanos),
                         capacity,
                         MemoryLimit.ofHeap(RpcServer.MESSAGE_BYTES_MAX),
                         indexes,
@@ -508,7 +517,7 @@ public final class StorageNode implements AutoCloseable {
                         .withEntryBytesMax(RatisConfig.LARGE_ENTRY_BYTES_MAX)
                         .withElectionTimeouts(
                                 config.timing().electionMin(), config.timing().electionMax());
-        return new RatisReplicationServer(settings, faults::fail, new RaftMetrics(registry));
+        return new RatisReplicationServer(settings, faults::fail, raftMetrics);
     }
 
     private static Optional<PeerTls> raftTls(ServerTls tls) {
@@ -534,7 +543,7 @@ public final class StorageNode implements AutoCloseable {
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepTokens);
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepStrays);
         ChangeLogQuota quota = new ChangeLogQuota(replicas, this::changeLogBytesMax, leaders::trim);
-        NodeMetrics.bind(registry, quota);
+        new NodeMetrics(registry, replicas).bind(indexes, clusterClock, probes, quota);
         ScheduledExecutorService changes = threads.loop("change-sweep-");
         threads.every(changes, CHANGE_SWEEPS, quota::sweep);
         threads.every(changes, CHANGE_SWEEPS, replicas::sweepChanges);
@@ -604,7 +613,7 @@ public final class StorageNode implements AutoCloseable {
     public void handOver() {
         leaving = true;
         heartbeats.reportSoon();
-        new Departure(id(), replicas, leaders).await(executor.handOverAll());
+        new GracefulStop(id(), replicas, leaders).await(executor.handOverAll());
     }
 
     /// Stops serving, closes the lower layers, and releases the directory lock last.

@@ -82,6 +82,11 @@ public final class ClusterClock {
                 : sample.at(nanos.getAsLong());
     }
 
+    /// Returns how far the machine's clock is ahead of [#millis]; negative if it is behind.
+    public long offsetMillis() {
+        return wallMillis.getAsLong() - millis();
+    }
+
     /// Returns the time for TTL and stream retention, in seconds since 1970, or 0 if unknown. It is
     /// the lesser of the cluster time and the machine's clock, because deletion is irreversible.
     public long ttlSeconds() {

@@ -119,7 +119,8 @@ public final class Proposer {
                 .thenApply(reply ->
                         new WriteReply(
                                 reply.outcomes().stream().map(WriteOutcome.class::cast).toList(),
-                                reply.appliedIndex()));
+                                reply.appliedIndex(),
+                                reply.replicationNanos()));
     }
 
     /// @return completes with the step's outcome, never exceptionally
@@ -131,8 +132,11 @@ public final class Proposer {
     public CompletableFuture<StepReply> submit(
             Command step, long deadlineNanos, @Nullable LockWait wait) {
         return submitted(List.of(step), deadlineNanos, wait)
-                .thenApply(
-                        reply -> new StepReply(reply.outcomes().getFirst(), reply.appliedIndex()));
+                .thenApply(reply ->
+                        new StepReply(
+                                reply.outcomes().getFirst(),
+                                reply.appliedIndex(),
+                                reply.replicationNanos()));
     }
 
     /// @return completes with one outcome per command, never exceptionally
@@ -294,6 +298,7 @@ public final class Proposer {
         if (!leadership.ready()) {
             stopLeading();
         } else if (!leading || chain == null || chain.term != leadership.term()) {
+            metrics.elections.increment();
             leaderClock.start();
             chain = composer.newChain(leadership.term());
             leading = true;
@@ -355,11 +360,11 @@ public final class Proposer {
     private void onResolved(InFlight inFlight, AppendResult result) {
         EntryChain current = inFlight.chain();
         current.inFlight--;
+        long tookNanos = clock.nanos().getAsLong() - inFlight.proposedAtNanos();
+        inFlight.operations().forEach(each -> each.operation().replicated(tookNanos));
         switch (result) {
             case AppendResult.Committed(var position, Outcome.Applied _) -> {
-                metrics.commit.record(
-                        clock.nanos().getAsLong() - inFlight.proposedAtNanos(),
-                        TimeUnit.NANOSECONDS);
+                metrics.commit.record(tookNanos, TimeUnit.NANOSECONDS);
                 current.overlay.applied(inFlight.entry());
                 // Responses to the same call then share a message.
                 Burst.run(() -> {

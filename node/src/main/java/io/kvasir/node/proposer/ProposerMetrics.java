@@ -14,8 +14,13 @@ public final class ProposerMetrics {
     final Counter rejectedFull;
     final Counter expired;
     final Counter prefetched;
+    final Counter elections;
 
     public ProposerMetrics(MeterRegistry registry) {
+        elections =
+                Counter.builder("kvasir.raft.elections")
+                        .description("Elections won here, including leadership transfers")
+                        .register(registry);
         batchOperations =
                 DistributionSummary.builder("kvasir.proposer.batch.operations")
                         .description("Operations in one entry")

@@ -5,4 +5,5 @@ import io.kvasir.node.partition.command.CommandOutcome;
 /// The reply to a transaction or feed step: its outcome, or a `WriteOutcome.Failed`.
 ///
 /// @param appliedIndex the log index of the step's entry; 0 if none was applied
-public record StepReply(CommandOutcome outcome, long appliedIndex) {}
+/// @param replicationNanos the time from the proposal of its last entry to the result
+public record StepReply(CommandOutcome outcome, long appliedIndex, long replicationNanos) {}

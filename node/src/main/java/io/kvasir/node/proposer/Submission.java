@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Submission {
     /// The outcomes in request order, and the highest log index among their entries (0 if none was
     /// applied).
-    record Reply(List<CommandOutcome> outcomes, long appliedIndex) {}
+    record Reply(List<CommandOutcome> outcomes, long appliedIndex, long replicationNanos) {}
 
     private final CompletableFuture<Reply> reply = new CompletableFuture<>();
     private final @Nullable CommandOutcome[] outcomes;
@@ -29,6 +29,7 @@ final class Submission {
     private final @Nullable LockWait lockWait;
     private int waiting;
     private long appliedIndex;
+    private long replicationNanos;
 
     /// One operation of a submission.
     static final class Operation {
@@ -82,6 +83,11 @@ final class Submission {
                     && queue.offer(this, command, evaluation, wait.untilNanos());
         }
 
+        /// Records how long its entry took. The response that follows publishes it.
+        void replicated(long nanos) {
+            submission.replicationNanos = nanos;
+        }
+
         void respond(CommandOutcome outcome, long appliedIndex) {
             submission.respond(slot, outcome, appliedIndex);
         }
@@ -100,7 +106,7 @@ final class Submission {
             operations.add(new Operation(commands.get(slot), deadlineNanos, this, slot));
         }
         if (commands.isEmpty()) {
-            reply.complete(new Reply(List.of(), 0));
+            reply.complete(new Reply(List.of(), 0, 0));
         }
     }
 
@@ -130,6 +136,6 @@ final class Submission {
                 all.add(each);
             }
         }
-        reply.complete(new Reply(all, appliedIndex));
+        reply.complete(new Reply(all, appliedIndex, replicationNanos));
     }
 }

@@ -6,7 +6,8 @@ import java.util.List;
 /// The outcomes of one request's writes, in request order.
 ///
 /// @param appliedIndex the highest log index among their entries; 0 if none was applied
-public record WriteReply(List<WriteOutcome> outcomes, long appliedIndex) {
+/// @param replicationNanos the time from the proposal of its last entry to the result
+public record WriteReply(List<WriteOutcome> outcomes, long appliedIndex, long replicationNanos) {
     public WriteReply {
         outcomes = List.copyOf(outcomes);
     }

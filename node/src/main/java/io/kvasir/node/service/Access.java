@@ -163,12 +163,17 @@ final class Access {
         return request.getConsistency() == Consistency.STRONG
                 ? leader(request.getPartition(), ranges, caller)
                         .thenCompose(Access::afterBarrier)
-                        .thenApply(replica -> new Admitted(replica, 0))
+                        .thenApply(replica -> admitted(replica, 0, caller))
                 : replica(request.getPartition(), ranges, caller)
                         .thenCompose(replica ->
                                 fresh(replica, request, caller)
-                                        .thenApply(
-                                                stalenessMs -> new Admitted(replica, stalenessMs)));
+                                        .thenApply(stalenessMs ->
+                                                admitted(replica, stalenessMs, caller)));
+    }
+
+    private static Admitted admitted(Replica replica, long stalenessMs, Caller caller) {
+        caller.times().admitted(caller.now());
+        return new Admitted(replica, stalenessMs);
     }
 
     /// Sets no timeout: ReadIndex ends by itself, and a timer per read would cost more than the

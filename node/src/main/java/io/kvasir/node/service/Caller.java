@@ -14,8 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// @param thread received the request and sends the response, so building the response there avoids
 ///   a thread wake-up; must not block
 /// @param nanos the proposers' monotonic clock
-record Caller(@Nullable Deadline deadline, Executor thread, LongSupplier nanos) {
+record Caller(
+        @Nullable Deadline deadline, Executor thread, LongSupplier nanos, RequestTimes times) {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /// A request that begins now.
+    Caller(@Nullable Deadline deadline, Executor thread, LongSupplier nanos) {
+        this(deadline, thread, nanos, new RequestTimes(nanos.getAsLong()));
+    }
+
+    long now() {
+        return nanos.getAsLong();
+    }
 
     /// Must be called on the thread that received the request.
     static Caller current(Executor thread, LongSupplier nanos) {

@@ -45,9 +45,17 @@ public final class DiskReads {
             int items,
             Caller caller,
             Function<Tier, Optional<T>> read,
+            long queuedNanos,
             CompletableFuture<T> result) {
         void run() {
-            var _ = result.completeAsync(() -> read.apply(Tier.DISK).orElseThrow(), Runnable::run);
+            var _ = result.completeAsync(this::timed, Runnable::run);
+        }
+
+        private T timed() {
+            long begun = caller.now();
+            T found = read.apply(Tier.DISK).orElseThrow();
+            caller.times().read(begun - queuedNanos, caller.now() - begun);
+            return found;
         }
     }
 
@@ -69,7 +77,8 @@ public final class DiskReads {
         if (cached.isPresent()) {
             return CompletableFuture.completedFuture(cached.get());
         }
-        Read<T> queued = new Read<>(keyspace, items, caller, read, new CompletableFuture<>());
+        Read<T> queued =
+                new Read<>(keyspace, items, caller, read, caller.now(), new CompletableFuture<>());
         Pool pool = items == PAGE ? pages : lookups;
         List<Read<?>> rejected = pool.waiting.addAll(List.of(queued));
         if (rejected.isEmpty()) {

@@ -81,6 +81,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final BulkRequests bulk;
     private final ChangedKeys changedKeys;
     private final Responder responder;
+    private final SlowRequestWatch slow;
     private final Pipelines pipelines;
     private final BackgroundPacer pacer;
     private final LongSupplier nanos;
@@ -102,6 +103,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             Duration stalenessMax,
             Duration readyTimeout,
             RequestMetrics metrics,
+            SlowRequestWatch slow,
             CapacityMeters meters,
             MemoryLimit responseMemory,
             IndexBarriers indexes,
@@ -126,6 +128,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         ResponseMemory unsent = new ResponseMemory(responseMemory);
         this.responder = new Responder(metrics, unsent, nanos, here);
         this.pipelines = new Pipelines(this::serve, unsent);
+        this.slow = slow;
         this.nanos = nanos;
         this.here = here;
         this.later = later;
@@ -133,10 +136,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     @Override
     public void read(ReadRequest request, StreamObserver<ReadResponse> observer) {
-        read(
-                request,
-                observer,
-                responder.budgeted(observer, caller -> reads.read(request, caller)));
+        read(request, observer, responder.budgeted(observer, caller -> read(request, caller)));
     }
 
     private void read(
@@ -144,16 +144,34 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             StreamObserver<ReadResponse> observer,
             Function<Caller, CompletableFuture<ReadResponse>> work) {
         responder.respond(
-                request.getConsistency() == Consistency.STRONG ? "read_strong" : "read_eventual",
+                operation(request),
                 observer,
                 work,
                 error -> ReadResponse.newBuilder().setError(error).build(),
                 ReadResponse::getError);
     }
 
+    private CompletableFuture<ReadResponse> read(ReadRequest request, Caller caller) {
+        return slow.watch(
+                operation(request),
+                request,
+                request.getPartition(),
+                caller,
+                reads.read(request, caller));
+    }
+
+    private static String operation(ReadRequest request) {
+        return request.getConsistency() == Consistency.STRONG ? "read_strong" : "read_eventual";
+    }
+
+    private CompletableFuture<WriteResponse> write(WriteRequest request, Caller caller) {
+        return slow.watch(
+                "write", request, request.getPartition(), caller, writes.write(request, caller));
+    }
+
     @Override
     public void write(WriteRequest request, StreamObserver<WriteResponse> observer) {
-        write(observer, caller -> writes.write(request, caller));
+        write(observer, caller -> write(request, caller));
     }
 
     private void write(
@@ -167,9 +185,18 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 WriteResponse::getError);
     }
 
+    private CompletableFuture<TransactResponse> transact(TransactRequest request, Caller caller) {
+        return slow.watch(
+                "transact",
+                request,
+                request.getPartition(),
+                caller,
+                transactions.step(request, caller));
+    }
+
     @Override
     public void transact(TransactRequest request, StreamObserver<TransactResponse> observer) {
-        transact(observer, caller -> transactions.step(request, caller));
+        transact(observer, caller -> transact(request, caller));
     }
 
     private void transact(
@@ -192,22 +219,21 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private void serve(PipelineRequest request, Executor thread, Pipelines.Reply reply) {
         Deadline deadline = Deadline.after(request.getTimeoutMicros(), TimeUnit.MICROSECONDS);
         Caller caller = new Caller(deadline, thread, nanos);
-        long begunNanos = nanos.getAsLong();
-        reply.onSend(() -> pacer.observe(nanos.getAsLong() - begunNanos));
+        reply.onSend(() -> pacer.observe(caller.now() - caller.times().begunNanos));
         switch (request.getRequestCase()) {
             case READ ->
                     read(
                             request.getRead(),
                             reply.as(PipelineResponse.Builder::setRead),
-                            _ -> reads.read(request.getRead(), caller).thenApply(reply::budgeted));
+                            _ -> read(request.getRead(), caller).thenApply(reply::budgeted));
             case WRITE ->
                     write(
                             reply.as(PipelineResponse.Builder::setWrite),
-                            _ -> writes.write(request.getWrite(), caller));
+                            _ -> write(request.getWrite(), caller));
             case STEP ->
                     transact(
                             reply.as(PipelineResponse.Builder::setStep),
-                            _ -> transactions.step(request.getStep(), caller));
+                            _ -> transact(request.getStep(), caller));
             case REQUEST_NOT_SET ->
                     reply.fail(Status.UNIMPLEMENTED.withDescription("an unknown kind of request"));
         }

@@ -33,16 +33,21 @@ final class TransactionRequests {
         TransactionStep step = steps.of(request);
         List<KeyRange> ranges = step.keys().stream().map(Access::only).toList();
         Function<Replica, CompletableFuture<TransactResponse>> submit =
-                replica ->
-                        replica.proposer()
-                                .submit(step, caller.deadlineNanos(), wait)
-                                .thenApplyAsync(
-                                        reply ->
-                                                CollectionSizes.withSizes(
-                                                        replica,
-                                                        request,
-                                                        response(replica, ranges, reply)),
-                                        caller.thread());
+                replica -> {
+                    long submitted = caller.now();
+                    return replica.proposer()
+                            .submit(step, caller.deadlineNanos(), wait)
+                            .thenApplyAsync(
+                                    reply -> {
+                                        caller.times()
+                                                .proposed(
+                                                        caller.now() - submitted,
+                                                        reply.replicationNanos());
+                                        return CollectionSizes.withSizes(
+                                                replica, request, response(replica, ranges, reply));
+                                    },
+                                    caller.thread());
+                };
         return access.leader(request.getPartition(), ranges, caller)
                 .thenCompose(replica -> capacity.transact(request, () -> submit.apply(replica)));
     }

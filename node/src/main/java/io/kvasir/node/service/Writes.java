@@ -75,6 +75,7 @@ final class Writes {
                                         .build()));
             }
         }
+        long submitted = caller.now();
         return replica.proposer()
                 .submit(
                         evaluated,
@@ -82,6 +83,8 @@ final class Writes {
                         request.getWaits() ? caller.lockWait() : null)
                 .thenApplyAsync(
                         reply -> {
+                            caller.times()
+                                    .proposed(caller.now() - submitted, reply.replicationNanos());
                             Metering.wrote(replica, evaluated, reply);
                             if (isAll(reply, ErrorCode.WRONG_PARTITION)) {
                                 throw access.moved(ranges);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NodeMemoryTest {
     private static final long MB = 1 << 20;
 
-    /// The rows of the table in docs/OPERATIONS.md.
+    /// The rows of the table in docs/SETTINGS.md.
     @ParameterizedTest
     @CsvSource({
         "1, 512, 256, 96, 64",

@@ -45,6 +45,7 @@ import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.diagnostics.InspectionService;
+import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.http.Page;
@@ -158,7 +159,8 @@ public final class Router implements AutoCloseable {
     private static Router start(RouterConfig config, Closing parts) {
         PrometheusMeterRegistry registry = Metrics.registry("router", config.name());
         parts.add(registry::close);
-        RouterMetrics metrics = new RouterMetrics(registry);
+        SlowRequests slow = new SlowRequests(config.name(), config.slowRequest());
+        RouterMetrics metrics = new RouterMetrics(registry, slow);
         ServerTls tls =
                 parts.add(
                         ServerTls.start(
@@ -167,7 +169,7 @@ public final class Router implements AutoCloseable {
         NetworkThreads network = parts.add(NetworkThreads.start());
         RoutedNetwork routed = new RoutedNetwork(network, tls.credentials(), tracing);
         RoutingCore core = parts.add(RoutingCore.start(routing(config), metrics, routed));
-        RequestLimit limit = limit(config, network, metrics);
+        RequestLimit limit = limit(config, network, metrics, slow);
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
         JobServices jobs =
@@ -196,27 +198,26 @@ public final class Router implements AutoCloseable {
         InspectionService own = new InspectionService("router", config.name(), registry);
         core.connect(tls.mode().dialsTls() ? HANDSHAKES_MAX : Duration.ZERO);
         RpcServer grpc = startGrpc(shared, own, console, parts);
-        AdminServer http =
-                AdminServer.start(
-                        config.host(),
-                        config.httpPort(),
-                        registry,
-                        core::notReady,
-                        Page.Source.NONE,
-                        tls.http());
-        parts.add(http);
+        AdminServer http = parts.add(startAdmin(shared, registry));
         own.listensOn(config.host(), grpc.port(), http.port());
         HttpServer dynamodb = parts.add(startDynamoDb(shared));
         console.start(
                 core.controlPlane()::voters,
-                new RouterReports(registry, own.server(), jobs::running, jobs::problems));
+                new RouterReports(registry, own.server(), jobs::running, jobs::problems, slow));
         var _ = core.cache().watch(map -> grpc.setServing(map.isComplete()));
         grpc.setServing(core.map().isComplete());
         return new Router(config, core, grpc, http, dynamodb, parts).logAddresses();
     }
 
+    private static AdminServer startAdmin(Shared shared, PrometheusMeterRegistry registry) {
+        String host = shared.config.host();
+        int port = shared.config.httpPort();
+        return AdminServer.start(
+                host, port, registry, shared.core::notReady, Page.Source.NONE, shared.tls.http());
+    }
+
     private static RequestLimit limit(
-            RouterConfig config, NetworkThreads network, RouterMetrics metrics) {
+            RouterConfig config, NetworkThreads network, RouterMetrics metrics, SlowRequests slow) {
         FairWindows windows =
                 new FairWindows(config.queueDelayMax(), System::nanoTime, network::after);
         metrics.gauge(
@@ -225,7 +226,7 @@ public final class Router implements AutoCloseable {
                 windows::window);
         metrics.gauge(
                 "kvasir.requests.waiting", "Requests that wait for their window", windows::waiting);
-        return new RequestLimit(config.requestsMax(), windows, network::after);
+        return new RequestLimit(config.requestsMax(), windows, network::after, slow);
     }
 
     private static RpcServer startGrpc(

@@ -2,6 +2,7 @@ package io.kvasir.router.app;
 
 import io.kvasir.cache.ReplyCache;
 import io.kvasir.router.grpc.CallDispatcher;
+import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
 import io.kvasir.runtime.trace.TracingConfig;
@@ -22,6 +23,7 @@ import java.util.Optional;
 /// @param requestTimeout applies to requests without a deadline
 /// @param requestsMax the limit of requests in flight, apart from a reserve for quiet tables
 /// @param queueDelayMax the extra delay that a light table tolerates; zero for any
+/// @param slowRequest the duration from which a request is logged; zero for never
 /// @param grpcConnectionAge the age at which gRPC clients are asked to reconnect; zero disables it
 /// @param cacheBytes the memory limit of the cache; zero disables it
 /// @param strongIndexReads whether every index read sees all earlier writes
@@ -38,6 +40,7 @@ public record RouterConfig(
         Duration requestTimeout,
         int requestsMax,
         Duration queueDelayMax,
+        Duration slowRequest,
         Duration grpcConnectionAge,
         long cacheBytes,
         boolean strongIndexReads,
@@ -78,6 +81,7 @@ public record RouterConfig(
                 REQUEST_TIMEOUT_DEFAULT,
                 REQUESTS_MAX_DEFAULT,
                 QUEUE_DELAY_MAX_DEFAULT,
+                SlowRequests.THRESHOLD_DEFAULT,
                 GRPC_CONNECTION_AGE_DEFAULT,
                 CACHE_BYTES_DEFAULT,
                 false,
@@ -109,6 +113,7 @@ public record RouterConfig(
                         QUEUE_DELAY_MAX_DEFAULT,
                         Duration.ZERO,
                         CallDispatcher.DEADLINE_MAX),
+                SlowRequests.threshold(settings),
                 settings.duration(
                         "grpc-connection-age",
                         GRPC_CONNECTION_AGE_DEFAULT,
@@ -152,6 +157,7 @@ public record RouterConfig(
                 requestTimeout,
                 requestsMax,
                 queueDelayMax,
+                slowRequest,
                 grpcConnectionAge,
                 cacheBytes,
                 strongIndexReads,

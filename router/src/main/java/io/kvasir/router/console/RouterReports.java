@@ -8,6 +8,7 @@ import io.kvasir.proto.internal.v1.Traffic;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.router.metrics.RouterMetrics;
+import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -35,6 +36,7 @@ public final class RouterReports implements Supplier<RouterReport> {
     private final RouterReport identity;
     private final Supplier<List<Job>> jobs;
     private final Supplier<List<HealthProblem>> problems;
+    private final SlowRequests slow;
     private IdentityHashMap<Meter, Reading> previous = new IdentityHashMap<>();
     private long previousNanos = System.nanoTime();
 
@@ -47,7 +49,9 @@ public final class RouterReports implements Supplier<RouterReport> {
             MeterRegistry registry,
             ServerInfo server,
             Supplier<List<Job>> jobs,
-            Supplier<List<HealthProblem>> problems) {
+            Supplier<List<HealthProblem>> problems,
+            SlowRequests slow) {
+        this.slow = slow;
         this.problems = problems;
         this.registry = registry;
         this.identity =
@@ -69,12 +73,13 @@ public final class RouterReports implements Supplier<RouterReport> {
                 Reading now = read(meter, before);
                 current.put(meter, now);
                 if (now.count > before.count) {
-                    add(
-                            traffic.computeIfAbsent(
-                                    tag(meter.getId(), "table"), _ -> Traffic.newBuilder()),
-                            series,
-                            before,
-                            now);
+                    for (String subject : subjects(meter.getId())) {
+                        add(
+                                traffic.computeIfAbsent(subject, _ -> Traffic.newBuilder()),
+                                series,
+                                before,
+                                now);
+                    }
                 }
             }
         });
@@ -82,6 +87,7 @@ public final class RouterReports implements Supplier<RouterReport> {
         RouterReport.Builder report =
                 identity.toBuilder()
                         .addAllProblems(problems.get())
+                        .addAllSlowRequests(slow.recent())
                         .setPeriodMs(TimeUnit.NANOSECONDS.toMillis(nowNanos - previousNanos));
         previous = current;
         previousNanos = nowNanos;
@@ -96,6 +102,12 @@ public final class RouterReports implements Supplier<RouterReport> {
             job.timeLeft().ifPresent(left -> shown.setEtaMs(left.toMillis()));
         }
         return report.build();
+    }
+
+    /// A table; or the whole router, and an operation.
+    private static List<String> subjects(Meter.Id id) {
+        String table = tag(id, "table");
+        return table.isEmpty() ? List.of("", ":" + tag(id, "operation")) : List.of(table);
     }
 
     private static List<String> series(Meter.Id id) {

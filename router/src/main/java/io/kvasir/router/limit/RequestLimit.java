@@ -9,6 +9,7 @@ import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.limit.Reserve;
 import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.rpc.Timer;
+import io.kvasir.runtime.diagnostics.SlowRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -41,15 +42,21 @@ public final class RequestLimit {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final FairWindows windows;
     private final Timer timer;
+    private final SlowRequests slow;
     private final Queue<CompletableFuture<Boolean>> paused = new ConcurrentLinkedQueue<>();
     private volatile boolean isStalled;
 
     /// Creates a limit without windows or pauses.
     public RequestLimit(int max) {
-        this(max, new FairWindows(Duration.ZERO, () -> 0, (_, _) -> {}), (_, task) -> task.run());
+        this(
+                max,
+                new FairWindows(Duration.ZERO, () -> 0, (_, _) -> {}),
+                (_, task) -> task.run(),
+                SlowRequests.OFF);
     }
 
-    public RequestLimit(int max, FairWindows windows, Timer timer) {
+    public RequestLimit(int max, FairWindows windows, Timer timer, SlowRequests slow) {
+        this.slow = slow;
         this.max = max;
         this.crowded = max - max / 8;
         this.reserve = new Reserve<>(max);
@@ -112,7 +119,7 @@ public final class RequestLimit {
 
     /// Returns a data plane for requests that have passed `enter`.
     public DataPlane guard(DataPlane data) {
-        return new GuardedDataPlane(data, this);
+        return new GuardedDataPlane(data, this, slow);
     }
 
     /// Admits a request if each of its tables may have one more. At the limit, it can take the

@@ -2,11 +2,17 @@ package io.kvasir.router.metrics;
 
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.RequestKeyspaces;
+import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.events.RoutingEvents;
+import io.kvasir.routing.map.ClusterMap;
 import io.kvasir.routing.map.MapCache;
+import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -18,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// The router's metrics: client requests by API, operation and outcome, and storage calls by node
 /// and reason.
@@ -43,7 +50,15 @@ public final class RouterMetrics implements RoutingEvents {
     private final AtomicLong partitions = new AtomicLong();
     private final AtomicLong nodes = new AtomicLong();
 
+    private final SlowRequests slow;
+    private volatile Supplier<ClusterMap> map = () -> ClusterMap.EMPTY;
+
     public RouterMetrics(MeterRegistry registry) {
+        this(registry, SlowRequests.OFF);
+    }
+
+    public RouterMetrics(MeterRegistry registry, SlowRequests slow) {
+        this.slow = slow;
         this.registry = registry;
         this.tables = new TableRequests(registry, System::nanoTime);
         Gauge.builder("kvasir.map.version", mapVersion, AtomicLong::get)
@@ -91,6 +106,7 @@ public final class RouterMetrics implements RoutingEvents {
 
     /// Keeps metrics by table for the tables in the map.
     public void followTables(MapCache cache) {
+        map = cache::map;
         Predicate<TableName> exists = table -> cache.map().table(table).isPresent();
         var _ = cache.watch(_ -> tables.retain(exists));
         tables.retain(exists);
@@ -132,6 +148,25 @@ public final class RouterMetrics implements RoutingEvents {
                                         .tag("answered", Boolean.toString(responded))
                                         .register(registry))
                 .record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void called(NodeId node, PartitionId partition, Object request, long nanos) {
+        int keyspace = slow.isSlow(nanos) ? RequestKeyspaces.of(request) : RequestKeyspaces.NONE;
+        if (keyspace != RequestKeyspaces.NONE) {
+            slow.record(
+                    nanos,
+                    entry ->
+                            entry.setTable(
+                                            map.get()
+                                                    .owner(new KeyspaceId(keyspace))
+                                                    .map(table -> table.name().value())
+                                                    .orElse(""))
+                                    .setOperation(request instanceof ReadRequest ? "read" : "write")
+                                    .setPartition(partition.toString())
+                                    .setNode(node.value())
+                                    .putStages("node_call", SlowRequests.millis(nanos)));
+        }
     }
 
     @Override

@@ -81,6 +81,7 @@ class LeaderlessPartitionTest {
                                 REQUESTS_MAX,
                                 RouterConfig.QUEUE_DELAY_MAX_DEFAULT,
                                 Duration.ZERO,
+                                Duration.ZERO,
                                 0,
                                 false,
                                 DynamoDbConfig.DEFAULT,

@@ -27,6 +27,7 @@ import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetReply;
 import io.kvasir.routing.request.ReplyInfo;
+import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.tls.PortTls;
@@ -69,7 +70,10 @@ class ExchangesTest {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final RequestLimit limit =
             new RequestLimit(
-                    LIMIT, new FairWindows(Duration.ZERO, () -> 0, (_, _) -> {}), (_, _) -> {});
+                    LIMIT,
+                    new FairWindows(Duration.ZERO, () -> 0, (_, _) -> {}),
+                    (_, _) -> {},
+                    SlowRequests.OFF);
     private final DataService service =
             new DataService(
                     limit.guard(data),

@@ -13,6 +13,7 @@ import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.WriteOptions;
+import io.kvasir.runtime.diagnostics.SlowRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,7 +58,7 @@ class FairWindowsTest {
 
     private void tolerate(Duration delay) {
         windows = new FairWindows(delay, () -> nowNanos, this::after);
-        limit = new RequestLimit(REQUESTS_MAX, windows, this::after);
+        limit = new RequestLimit(REQUESTS_MAX, windows, this::after, SlowRequests.OFF);
     }
 
     private void after(long nanos, Runnable task) {

@@ -22,6 +22,7 @@ import io.kvasir.node.replica.SplitSteps;
 import io.kvasir.node.service.ClusterIdCheck;
 import io.kvasir.node.service.DiskReads;
 import io.kvasir.node.service.RequestMetrics;
+import io.kvasir.node.service.SlowRequestWatch;
 import io.kvasir.node.service.StorageService;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
@@ -182,6 +183,7 @@ public final class SimulatedNodes {
                         // All of them run on one thread.
                         Duration.ZERO,
                         new RequestMetrics(new CompositeMeterRegistry()),
+                        SlowRequestWatch.OFF,
                         new CapacityMeters(
                                 new CompositeMeterRegistry(), simulation::nanoTime, () -> {}),
                         new MemoryLimit(Long.MAX_VALUE),

@@ -454,11 +454,13 @@ public final class PartitionCalls {
                 .send(node, sent.request(), deadline)
                 .thenApply(result -> {
                     if (!waits) {
+                        long nanos = nanoTime.getAsLong() - start;
                         events.attempted(
                                 node.node().id(),
                                 sent.write() ? "write" : "read",
-                                nanoTime.getAsLong() - start,
+                                nanos,
                                 result instanceof CallResult.Responded<R>);
+                        events.called(node.node().id(), partition.id(), sent.request(), nanos);
                     }
                     return toAttempt(partition, node, sent, result);
                 });

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /// The waits of a graceful shutdown. The node gives its leaderships away, and then follows until
 /// each partition has a quorum without it: a new leader may not have reached the third replica yet,
 /// or that replica may be catching up after its own restart.
-record Departure(NodeId self, Replicas replicas, GrpcLeaderReadIndex peers) {
-    private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+record GracefulStop(NodeId self, Replicas replicas, GrpcLeaderReadIndex peers) {
+    private static final Logger LOG = LoggerFactory.getLogger(GracefulStop.class);
     private static final Duration TRANSFERS_MAX = Duration.ofSeconds(3);
     private static final Duration FOLLOWING_MAX = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(50);
