@@ -103,6 +103,8 @@ class ConsoleBrowserIT {
         }
         if (server.role() == ServerProcess.Role.CONTROL_PLANE) {
             port = server.setting("http-port");
+        } else {
+            server.change("slow-request", "1ms");
         }
     }
 
@@ -237,6 +239,7 @@ class ConsoleBrowserIT {
         browser.evaluate("heat.focus()");
         browser.press("ArrowDown");
         assertThat(text("#heat-text")).matches("p\\d+.* read and .*");
+        viewCauses();
         go("partitions");
         press("p1");
         see("dialog", "Partition p1");
@@ -244,6 +247,24 @@ class ConsoleBrowserIT {
         requireReadable("partitions");
         browser.press("Escape");
         until("!document.querySelector('dialog')");
+    }
+
+    /// Every request is slow here, by the servers' settings.
+    private void viewCauses() throws Exception {
+        go("activity");
+        seeUnderLoad("#latency", ".*PutItem\\s[0-9.]+/s\\s[0-9.]+ m?s.*");
+        seeUnderLoad("#slow", ".*router-1\\sOrders\\sPutItem.*storage.*");
+        seeUnderLoad("#slow", ".*(node-\\d)\\sOrders\\swrite\\sp\\d+\\s\\1.*replication.*");
+        assertThat(text("#slow")).doesNotContain("onerror", "xxx");
+        see("#events", "election");
+        requireReadable("activity");
+        browser.evaluate("document.querySelector('#slow a').click()");
+        see("#title", "node-");
+        see("#totals", "Replicas");
+        eventually(() ->
+                assertThat(text(".charts").replace("\n", ""))
+                        .matches(".*Busy \\d+%.*Disk sync \\d.*Partitions \\d.*"));
+        requireReadable("node");
     }
 
     private void denyTheReadersChange() throws Exception {

@@ -8,7 +8,7 @@ import io.kvasir.control.console.Console;
 import io.kvasir.control.console.ConsoleLogin;
 import io.kvasir.control.console.DataAccess;
 import io.kvasir.control.console.Documents;
-import io.kvasir.control.console.HeatRecorder;
+import io.kvasir.control.console.HistoryRecorder;
 import io.kvasir.control.console.RouterLinks;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.log.ControlStateMachine;
@@ -52,6 +52,7 @@ import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.tls.ServerTls;
 import io.kvasir.runtime.tls.TlsMode;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -266,8 +267,6 @@ public final class ControlPlane implements AutoCloseable {
                 parts.stateMachine(),
                 parts.log(),
                 parts.servers());
-        ControlMetrics.bindNodesWanted(
-                parts.meters(), parts.cluster(), parts.config().replicationFactor());
     }
 
     private static PeersService peersService(Parts parts, Console console) {
@@ -317,6 +316,7 @@ public final class ControlPlane implements AutoCloseable {
     }
 
     private static void listen(Parts parts, MapPublisher publisher, TableWaits waits) {
+        Counter elections = parts.meters().counter("kvasir.raft.elections");
         parts.stateMachine()
                 .listen(
                         () -> {
@@ -324,13 +324,15 @@ public final class ControlPlane implements AutoCloseable {
                             waits.changed();
                         },
                         leadership -> {
+                            elections.increment(
+                                    leadership.ready() && !parts.cluster().isLeading() ? 1 : 0);
                             parts.cluster().onLeadership(leadership);
                             publisher.wake();
                         });
     }
 
     private static Console console(Parts parts, Reconciler reconciler, Closing closing) {
-        HeatRecorder heat = closing.add(HeatRecorder.start(parts.cluster(), HEAT_PERIOD));
+        HistoryRecorder heat = closing.add(HistoryRecorder.start(parts.cluster(), HEAT_PERIOD));
         Documents documents =
                 new Documents(
                         parts.cluster(),
@@ -339,6 +341,7 @@ public final class ControlPlane implements AutoCloseable {
                         parts.gate(),
                         parts.config().id(),
                         () -> parts.servers().health(reconciler.limits()),
+                        parts.servers().heartbeats()::slowRequests,
                         System::nanoTime);
         parts.servers().listRouters(parts.routers()::routers, parts.routers()::problems);
         return new Console(

@@ -4,6 +4,7 @@ import io.kvasir.control.health.NodeCapacity;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.health.SlowNodes.Outlier;
 import io.kvasir.control.operation.History;
 import io.kvasir.control.operation.Operation;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
@@ -133,6 +134,15 @@ record ClusterDocument(
                 .put("address", each.node().storageAddress())
                 .put("health", each.health().name().toLowerCase(Locale.ROOT))
                 .put("draining", snapshot.state().draining().contains(each.node().id()))
+                .putIf(snapshot.maintenanceEnd(each.node().id()).isPresent(), "maintenance", true)
+                .putIfPresent(
+                        "slow",
+                        Optional.ofNullable(
+                                        snapshot.observed()
+                                                .slowNodes()
+                                                .slow()
+                                                .get(each.node().id()))
+                                .map(Outlier::describe))
                 .put("silentMs", each.silentMillis())
                 .put("replicas", figures.replicas())
                 .put("leaders", figures.leaders())

@@ -124,6 +124,7 @@ public final class Console implements Page.Source {
                                                     json,
                                                     query.getOrDefault("table", ""),
                                                     Instant.now());
+                    case "latency" -> routers.traffic().operations(Instant.now());
                     case "routers" ->
                             Json.array(routers.reports(), each -> Json.raw(ProtoJson.print(each)));
                     default -> null;

@@ -8,6 +8,7 @@ import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.LeaderGate;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.Bytes;
+import io.kvasir.proto.internal.v1.SlowRequest;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.runtime.json.Json;
 import java.util.LinkedHashMap;
@@ -30,10 +31,11 @@ public final class Documents {
 
     private final LiveCluster cluster;
     private final Reconciler reconciler;
-    private final HeatRecorder heat;
+    private final HistoryRecorder recorder;
     private final LeaderGate gate;
     private final String self;
     private final Supplier<HealthReport> health;
+    private final Supplier<List<SlowRequest>> slowRequests;
     private final LongSupplier nanoClock;
     private final SequencedMap<CacheKey, CacheEntry> kept = new LinkedHashMap<>();
 
@@ -45,15 +47,17 @@ public final class Documents {
     public Documents(
             LiveCluster cluster,
             Reconciler reconciler,
-            HeatRecorder heat,
+            HistoryRecorder recorder,
             LeaderGate gate,
             String self,
             Supplier<HealthReport> health,
+            Supplier<List<SlowRequest>> slowRequests,
             LongSupplier nanoClock) {
         this.health = health;
+        this.slowRequests = slowRequests;
         this.cluster = cluster;
         this.reconciler = reconciler;
-        this.heat = heat;
+        this.recorder = recorder;
         this.gate = gate;
         this.self = self;
         this.nanoClock = nanoClock;
@@ -68,11 +72,20 @@ public final class Documents {
             return ApiResponse.failed(400, String.valueOf(wrong.getMessage()));
         }
         return switch (document) {
-            case "cluster", "heat", "partitions" ->
+            case "cluster", "heat", "partitions", "events" ->
                     new ApiResponse(200, cached(new CacheKey(document, termQuery)));
+            case "node" -> node(query.getOrDefault("name", ""));
             case "table" -> table(query.getOrDefault("name", ""));
             default -> ApiResponse.failed(404, "there is no document '" + document + "'");
         };
+    }
+
+    private ApiResponse node(String name) {
+        return cluster.snapshot().state().nodes().keySet().stream()
+                .filter(id -> id.value().equals(name))
+                .findFirst()
+                .map(id -> new ApiResponse(200, recorder.nodes().json(id).bytes()))
+                .orElseGet(() -> ApiResponse.failed(404, "there is no node '" + name + "'"));
     }
 
     private ApiResponse table(String name) {
@@ -133,7 +146,15 @@ public final class Documents {
     private Json build(CacheKey requested) {
         ClusterSnapshot snapshot = cluster.snapshot();
         return switch (requested.document()) {
-            case "heat" -> new HeatDocument(snapshot.state(), heat.history().columns()).json();
+            case "heat" -> new HeatDocument(snapshot.state(), recorder.history().columns()).json();
+            case "events" ->
+                    Json.object()
+                            .put("events", recorder.events().json())
+                            .put(
+                                    "slowRequests",
+                                    Json.array(
+                                            slowRequests.get(),
+                                            each -> Json.raw(ProtoJson.print(each))));
             case "partitions" ->
                     new PartitionsDocument(
                                     snapshot,

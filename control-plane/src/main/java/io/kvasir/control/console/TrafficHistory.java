@@ -2,6 +2,8 @@ package io.kvasir.control.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvasir.proto.internal.v1.RouterReport;
+import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// The request rates and latencies of the last hour, for the cluster and for up to 500 tables. Each
 /// takes 26 KB. Percentiles come from the merged histograms of all routers.
@@ -30,6 +33,11 @@ final class TrafficHistory {
                     "failed",
                     "rejected");
     private static final int PERCENTILES = 2;
+
+    /// The prefix that sets an operation apart from the tables.
+    private static final String OPERATION = ":";
+
+    private static final int MINUTE_SLOTS = 60 / SLOT_SECONDS;
 
     private static final class Ring {
         private final float[][] values = new float[SERIES.size()][SLOTS];
@@ -74,7 +82,9 @@ final class TrafficHistory {
                 report.getTrafficMap()
                         .forEach((table, traffic) -> {
                             Ring ring =
-                                    table.isEmpty() || rings.size() <= TABLES_MAX
+                                    table.isEmpty()
+                                                    || table.startsWith(OPERATION)
+                                                    || rings.size() <= TABLES_MAX
                                             ? rings.computeIfAbsent(table, _ -> new Ring())
                                             : rings.get(table);
                             if (ring != null) {
@@ -113,6 +123,41 @@ final class TrafficHistory {
             lower = bucket.getKey();
         }
         return 0;
+    }
+
+    /// Each operation of the last minute, with its mean rates, and the percentiles of its worst
+    /// step.
+    synchronized Json operations(Instant now) {
+        advance(now);
+        int[] recent =
+                IntStream.range(0, SLOTS)
+                        .filter(at -> slots[at] >= openSlot - MINUTE_SLOTS)
+                        .toArray();
+        return Json.array(
+                rings.entrySet().stream()
+                        .filter(each ->
+                                each.getKey().startsWith(OPERATION)
+                                        && openSlot - each.getValue().activeSlot <= MINUTE_SLOTS)
+                        .sorted(Map.Entry.comparingByKey())
+                        .toList(),
+                each -> {
+                    JsonObject row =
+                            Json.object()
+                                    .put("operation", each.getKey().substring(OPERATION.length()));
+                    for (int i = 0; i < SERIES.size(); i++) {
+                        float[] values = each.getValue().values[i];
+                        var summary =
+                                Arrays.stream(recent)
+                                        .mapToDouble(at -> values[at])
+                                        .summaryStatistics();
+                        row.put(
+                                SERIES.get(i),
+                                i < PERCENTILES
+                                        ? Math.max(0, summary.getMax())
+                                        : summary.getAverage());
+                    }
+                    return row;
+                });
     }
 
     /// Writes `times` and an array for each series, with null where nothing was measured.

@@ -35,7 +35,7 @@ export function trafficCharts(page, table = '', onTraffic = () => {}) {
   return card('Traffic', spans, h('div', { class: 'charts' }, charts));
 }
 
-function chart(page, { title, format, series }) {
+export function chart(page, { title, format, series }) {
   const area = h('div', { class: 'plot', tabindex: 0, role: 'img', 'aria-label': `${title}. Use the arrow keys to select a time.`, onkeydown: move, onblur: () => point(-10) });
   const legend = h('p', { class: 'keys' });
   const time = h('span', { class: 'quiet' });

@@ -1,9 +1,11 @@
 /* The console's frame: navigation, polling and the health verdict. */
+import { activityPage } from './activity.js';
 import { get } from './api.js';
 import { backupsPage } from './backups.js';
-import { byId, dark, fill, h, link, tell, tone } from './dom.js';
-import { clock, words } from './format.js';
+import { byId, dark, fill, h, link, nodeLink, tell, tone } from './dom.js';
+import { clock, millis, percent, words } from './format.js';
 import { itemsPage } from './items.js';
+import { nodePage } from './node.js';
 import { overviewPage } from './overview.js';
 import { partiqlPage } from './partiql.js';
 import { partitionsPage } from './partitions.js';
@@ -11,11 +13,14 @@ import { tablePage } from './table.js';
 import { tablesPage } from './tables.js';
 
 const CLUSTER_MS = 2000;
-const PAGES = new Map([['tables', ['Tables', tablesPage]], ['partiql', ['PartiQL', partiqlPage]], ['backups', ['Backups', backupsPage]], ['partitions', ['Partitions', partitionsPage]]]);
+const P99_MS_MAX = 1000;
+const CPU_MAX = 0.9;
+const PAGES = new Map([['activity', ['Activity', activityPage]], ['tables', ['Tables', tablesPage]], ['partiql', ['PartiQL', partiqlPage]], ['backups', ['Backups', backupsPage]], ['partitions', ['Partitions', partitionsPage]]]);
 const troubles = new Map();
 let session;
 let cluster;
 let health;
+let latency = [];
 let page;
 
 /* The subscriptions of one page, which end when the user leaves it. */
@@ -95,9 +100,9 @@ function tableWithTabs(name, showsItems) {
 }
 
 function navigate() {
-  const [, section = '', table, tab] = location.hash.split('/');
-  const [title, build] = section === 'tables' && table
-    ? [table, () => tableWithTabs(table, tab === 'items')] : PAGES.get(section) ?? ['Overview', overviewPage];
+  const [, section = '', name, tab] = location.hash.split('/');
+  const details = new Map([['tables', () => tableWithTabs(name, tab === 'items')], ['nodes', () => nodePage(page, name)]]);
+  const [title, build] = name && details.has(section) ? [name, details.get(section)] : PAGES.get(section) ?? ['Overview', overviewPage];
   page?.leave();
   page = new Page();
   document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
@@ -109,11 +114,22 @@ function navigate() {
   dispatchEvent(new Event('cluster'));
 }
 
+/* What the verdict leaves out, because all data is still served. */
+function strain() {
+  const [slowest] = latency.filter((each) => each.p99 > P99_MS_MAX).sort((a, b) => b.p99 - a.p99);
+  const [busiest] = (cluster?.nodes ?? []).filter((node) => node.cpuLoad > CPU_MAX).sort((a, b) => b.cpuLoad - a.cpuLoad);
+  return [slowest && [link('#/activity', slowest.operation), ` reached a p99 of ${millis(slowest.p99)} in the last minute. `],
+    busiest && ['The CPU of ', nodeLink(busiest.id), ` is ${percent(busiest.cpuLoad)} busy.`]].filter(Boolean);
+}
+
 function showHealth(report, failure) {
   health = report;
   const verdict = report?.verdict ?? 'unknown';
-  byId('health').className = `pill ${tone(verdict)}`;
-  tell('health', words(verdict));
+  const signs = strain();
+  const isStrained = verdict === 'HEALTHY' && signs.length > 0;
+  byId('health').className = `pill ${isStrained ? 'warn' : tone(verdict)}`;
+  tell('health', isStrained ? 'healthy, but strained' : words(verdict));
+  tell('strain', signs);
   trouble('cluster', failure);
   dispatchEvent(new Event('cluster'));
 }
@@ -135,4 +151,5 @@ new Page().poll(CLUSTER_MS, () => get('cluster'), (latest) => {
   tell('origin', `Updated ${clock(cluster.at)}`);
   showHealth(cluster.health);
 }, (_, failure) => showHealth(failure.health, failure));
+new Page().poll(5000, () => get('latency'), (rows) => { latency = rows; });
 byId('skip').addEventListener('click', () => byId('title').focus());

@@ -35,6 +35,7 @@ export function fill(element, ...children) {
 export const tell = (id, text) => fill(byId(id), text);
 export const quiet = (...text) => h('p', { class: 'quiet' }, text);
 export const link = (href, text) => h('a', { href, 'data-key': href }, text);
+export const nodeLink = (id) => id && link(`#/nodes/${encodeURIComponent(id)}`, id);
 export const button = (text, onclick, attributes = {}) => h('button', { type: 'button', onclick, ...attributes }, text);
 export const field = (label, control) => h('label', { class: 'field' }, h('span', {}, label), control);
 export const input = (attributes) => h('input', { type: 'text', autocomplete: 'off', spellcheck: 'false', ...attributes });

@@ -1,16 +1,17 @@
 /* The overview: health, traffic, servers and work in progress. */
 import { get } from './api.js';
 import { trafficCharts } from './charts.js';
-import { card, figure, fill, grid, h, pill, progress, tile, tone } from './dom.js';
+import { card, figure, fill, grid, h, nodeLink, pill, progress, tile, tone } from './dom.js';
 import { bytes, count, percent, rate, span } from './format.js';
 import { heatMap } from './heat.js';
+import { nodeState } from './node.js';
 
 const NAME = ['Name', (server) => h('strong', {}, server.id)];
 const VERSION = ['Version', (server) => server.version || '–'];
 const ADDRESS = ['Address', (server) => server.grpcAddress];
 const STATE = ['State', (server) => [pill(server.alive ? 'alive' : 'silent'), server.leads && ' leader']];
 const NODES = [
-  ['Name', (node) => h('strong', { title: node.address }, node.id)],
+  ['Name', (node) => h('strong', { title: node.address }, nodeLink(node.id))],
   ['Zone', (node) => node.zone || '–'],
   ['State', nodeState],
   VERSION,
@@ -69,11 +70,6 @@ function tiles(cluster) {
     tile('Reads', count(sum('readUnits')), 'units/s'),
     tile('Writes', count(sum('writeUnits')), 'units/s'),
   ];
-}
-
-function nodeState(node) {
-  if (node.health === 'alive') return pill(node.draining ? 'draining' : 'alive');
-  return node.health === 'dead' ? [pill('silent'), node.silentMs >= 0 && ` for ${span(node.silentMs)}`] : pill('no heartbeat yet');
 }
 
 function disk(node) {

@@ -1,13 +1,13 @@
 /* The partitions, and the planner's reasons for leaving them as they are. */
 import { get } from './api.js';
-import { button, card, choice, dialog, facts, field, figure, fill, form, grid, h, input, pill, quiet, row, toast } from './dom.js';
+import { button, card, choice, dialog, facts, field, figure, fill, form, grid, h, input, nodeLink, pill, quiet, row, toast } from './dom.js';
 import { bytes, count, millis, plural, rate } from './format.js';
 
 const SHOWN_MAX = 50;
 const COLUMNS = [
   ['Partition', ({ id }) => button(id, () => explain(id).catch((failure) => toast(failure.message)), { class: 'link', 'data-key': id, 'aria-haspopup': 'dialog' })],
   ['Tables', (each) => h('p', {}, each.tables.join(', '))],
-  ['Leader', (each) => each.leader || pill('none')],
+  ['Leader', (each) => nodeLink(each.leader) || pill('none')],
   ['Replicas', (each) => [each.replicas.map((replica) => `${replica.node} `), !each.settled && pill('changing')]],
   ['Notes', (each) => quiet(each.whyNot.join('; '))],
   figure('Size', (each) => each.storedBytes, bytes),

@@ -1,0 +1,50 @@
+/* What explains slowness: latency by operation, slow requests and events, for the cluster or one node. */
+import { get } from './api.js';
+import { card, figure, grid, h, nodeLink, pill } from './dom.js';
+import { clock, millis, rate, words } from './format.js';
+
+const SHOWN_MAX = 30;
+const LATENCY = [
+  ['Operation', (each) => h('strong', {}, each.operation)],
+  figure('Requests', (each) => each.requests, rate),
+  figure('p50', (each) => each.p50, millis),
+  figure('p99', (each) => each.p99, millis),
+  figure('Throttled', (each) => each.throttled, rate),
+  figure('Server errors', (each) => each.failed, rate),
+];
+const SLOW = [
+  ['Time', (each) => clock(Number(each.atMs))],
+  ['Seen by', (each) => each.server],
+  ['Table', (each) => each.table || '–'],
+  ['Operation', (each) => each.operation],
+  ['Partition', (each) => each.partition || '–'],
+  ['Node', (each) => nodeLink(each.node) || '–'],
+  figure('Total', (each) => each.totalMs, millis),
+  ['Spent in', (each) => h('p', {}, Object.entries(each.stages).filter(([, ms]) => ms > 0).sort((a, b) => b[1] - a[1])
+    .map(([stage, ms]) => `${words(stage)} ${millis(Number(ms))}`).join(', '))],
+];
+const EVENTS = [
+  ['Time', (each) => clock(each.at)],
+  ['Event', (each) => (['silent', 'slow', 'alive', 'healthy'].includes(each.kind) ? pill(each.kind) : h('span', { class: 'pill' }, each.kind))],
+  ['Details', (each) => h('p', {}, nodeLink(each.node), ` ${each.text}`)],
+];
+
+export function activityPage(page) {
+  const latency = grid('latency', LATENCY, 'No item requests in the last minute.');
+  page.poll(5000, () => get('latency'), (rows) => latency.show(rows));
+  return [card('Latency by operation, in the worst 5 s of the last minute', null, latency), activity(page)];
+}
+
+export function activity(page, node) {
+  const slow = grid('slow', SLOW, 'None in the last 15 minutes.');
+  const events = grid('events', EVENTS, 'None.');
+  const newest = (rows, time) => rows.filter((each) => !node || each.node === node || each.text?.split(/[^\w.-]+/).includes(node))
+    .sort((a, b) => time(b) - time(a)).slice(0, SHOWN_MAX);
+  page.poll(3000, () => Promise.all(['events', 'routers', 'cluster'].map((name) => get(name))), ([found, routers, { operations }]) => {
+    slow.show(newest([...found.slowRequests, ...routers.flatMap((report) => report.slowRequests)], (each) => each.atMs));
+    const work = operations.filter((each) => each.kind !== 'leader')
+      .map((each) => ({ at: each.endedAt ?? each.begunAt, kind: each.kind, text: `${each.subject}: ${each.goal} (${each.step})` }));
+    events.show(newest([...found.events, ...work], (each) => each.at));
+  });
+  return [card('Slow requests', null, slow), card('Events', null, events)];
+}
