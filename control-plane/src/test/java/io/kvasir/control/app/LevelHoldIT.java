@@ -4,10 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.BindableService;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
 import io.kvasir.model.cluster.Level;
+import io.kvasir.proto.LeaderTrailer;
 import io.kvasir.proto.internal.v1.ControlPeersGrpc;
 import io.kvasir.proto.internal.v1.IdentifyRequest;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
@@ -96,13 +105,40 @@ class LevelHoldIT {
 
     private void startAndHold() throws Exception {
         int port = ControlPlaneConfigs.of(directory, peers.get(2), peers, Map.of()).grpcPort();
-        open.add(RpcServer.start("127.0.0.1", port, List.of(new Third()), List.of()));
+        open.add(
+                RpcServer.start(
+                        "127.0.0.1",
+                        port,
+                        List.of(
+                                new Third(),
+                                follower(
+                                        ClusterGrpc.bindService(new ClusterGrpc.AsyncService() {})),
+                                follower(
+                                        MaintenanceGrpc.bindService(
+                                                new MaintenanceGrpc.AsyncService() {}))),
+                        List.of()));
         start(peers.get(0));
         start(peers.get(1));
         await().atMost(WAIT).until(() -> describe().getLevel() == OLD);
         assertThatThrownBy(this::finalizeUpgrade).hasMessageContaining("cp3 runs a build of level");
         third = third.toBuilder().setLevel(NEW).setHoldsLevel(true).build();
         awaitHeld();
+    }
+
+    /// Callers learn the fake's address with the voters, so it must send them on.
+    private static BindableService follower(ServerServiceDefinition service) {
+        ServerInterceptor redirect =
+                new ServerInterceptor() {
+                    @Override
+                    public <Q, R> ServerCall.Listener<Q> interceptCall(
+                            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                        Metadata trailers = new Metadata();
+                        trailers.put(LeaderTrailer.KEY, "");
+                        call.close(Status.FAILED_PRECONDITION, trailers);
+                        return new ServerCall.Listener<>() {};
+                    }
+                };
+        return () -> ServerInterceptors.intercept(service, redirect);
     }
 
     private void awaitHeld() {

@@ -1,10 +1,14 @@
 package io.kvasir.node.app;
 
+import static java.util.function.Predicate.not;
+
 import io.grpc.Status;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.service.GrpcLeaderReadIndex;
+import io.kvasir.replication.ReplicaStatus;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,21 +67,27 @@ record GracefulStop(NodeId self, Replicas replicas, GrpcLeaderReadIndex peers) {
                 .toList();
     }
 
-    /// A leader that is too new or too slow to answer counts as lagging itself.
+    /// A leader that is too new or too slow to answer counts as lagging itself. During an election,
+    /// all other members do.
     private CompletableFuture<List<NodeId>> lagging(Replica replica) {
-        Optional<NodeId> leader =
-                replica.leadership()
-                        .leader()
-                        .map(each -> each.node())
-                        .filter(node -> !node.equals(self));
-        return leader.map(node ->
+        // The replica's own copy of the leadership trails the end of a transfer.
+        ReplicaStatus status = replica.status();
+        Optional<NodeId> leader = status.leadership().leader().map(ReplicaId::node);
+        if (leader.isEmpty() && status.role() != ReplicaStatus.Role.STOPPED) {
+            Stream<NodeId> members = status.members().stream().map(each -> each.replica().node());
+            return CompletableFuture.completedFuture(members.filter(not(self::equals)).toList());
+        }
+        return leader.filter(not(self::equals))
+                .map(node ->
                         peers.lagging(node, replica.partition(), self)
                                 .exceptionally(_ -> List.of(node)))
                 .orElse(CompletableFuture.completedFuture(List.of()));
     }
 
+    /// Pings twice, because the first can fail on a connection from before the node's restart.
     private boolean isRunning(NodeId node) {
-        Status.Code code = peers.ping(node).join().getCode();
-        return code == Status.Code.OK || code == Status.Code.DEADLINE_EXCEEDED;
+        return Stream.generate(() -> peers.ping(node).join().getCode())
+                .limit(2)
+                .anyMatch(code -> code == Status.Code.OK || code == Status.Code.DEADLINE_EXCEEDED);
     }
 }
