@@ -140,6 +140,11 @@ public final class VerifyCommand implements Callable<Integer> {
     private boolean allFeatures;
 
     @Option(
+            names = "--leader-leases",
+            description = "Let the nodes use leader leases. Clocks then drift by a tenth at most.")
+    private boolean leaderLeases;
+
+    @Option(
             names = "--regions",
             defaultValue = "1",
             description =
@@ -354,6 +359,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 Optional.ofNullable(upgradeFrom),
                 tlsRollout,
                 allFeatures,
+                leaderLeases,
                 new Topology(regions, stretched, RegionLinks.parseDelay(regionDelay)));
     }
 

@@ -85,7 +85,10 @@ final class MachineFaults {
 
     Fault drifting() {
         ServerProcess node = aim.leader();
-        String speed = random.nextBoolean() ? "1.5" : "1.05";
+        // Leases assume that clock rates agree within a tenth.
+        List<String> speeds =
+                node.hasSetting("leader-leases") ? List.of("0.9", "1.1") : List.of("1.5", "1.05");
+        String speed = speeds.get(random.nextBoolean() ? 0 : 1);
         return new Fault(
                 node.name(),
                 lasts(),

@@ -17,6 +17,7 @@ public enum Mutation {
     TOKEN_CHECK_OF_PROCESSES(Safeguard.TOKEN_CHECK, Environment.PROCESSES),
     READ_FENCE_OF_PROCESSES(
             Safeguard.READ_FENCE, Environment.NAMESPACES, FaultKind.ISOLATED_LEADER),
+    LEASE_EXPIRY(Safeguard.LEASE_EXPIRY, Environment.NAMESPACES, FaultKind.ISOLATED_LEADER),
     CHILD_SEED(Safeguard.CHILD_SEED, Environment.PROCESSES, FaultKind.SPLIT),
     EPOCH_CHECK(Safeguard.EPOCH_CHECK, World.PAGES),
     MAP_VERSION(Safeguard.MAP_VERSION, World.MAP),

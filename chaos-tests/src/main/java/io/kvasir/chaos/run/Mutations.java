@@ -172,6 +172,7 @@ public final class Mutations {
                         Optional.empty(),
                         /* tlsRollout= */ false,
                         /* allFeatures= */ false,
+                        /* leaderLeases= */ mutation == Mutation.LEASE_EXPIRY,
                         Topology.ONE_REGION);
         Verdicts judgement = new VerifyRun(options, line -> log.accept("  " + line)).run();
         return judgement.verdicts().entrySet().stream()

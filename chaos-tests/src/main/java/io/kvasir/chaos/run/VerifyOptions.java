@@ -23,6 +23,7 @@ import java.util.Optional;
 /// @param upgradeFrom the distribution that a local cluster starts on; empty for this build
 /// @param tlsRollout whether a local cluster switches TLS on and rotates its authority
 /// @param allFeatures whether a local cluster runs with [AllFeatures]
+/// @param leaderLeases whether the nodes of a local cluster use leader leases
 public record VerifyOptions(
         double minutes,
         Seed seed,
@@ -40,6 +41,7 @@ public record VerifyOptions(
         Optional<Path> upgradeFrom,
         boolean tlsRollout,
         boolean allFeatures,
+        boolean leaderLeases,
         Topology topology) {
     private static final int TABLES = 4;
     private static final int TRANSACTION_CLIENTS = 2;
@@ -87,6 +89,10 @@ public record VerifyOptions(
                     "all-features cannot be combined with --cluster, --upgrade-from,"
                             + " --tls-rollout, --regions, --stretched or --backend containers");
         }
+        if (leaderLeases && (existing.isPresent() || upgradeFrom.isPresent())) {
+            throw new InvalidArgumentException(
+                    "leader-leases cannot be combined with --cluster or --upgrade-from");
+        }
         if (topology.stretched() && (backend != BackendKind.NAMESPACES || nodes != NODES_MIN)) {
             throw new InvalidArgumentException(
                     "stretched requires --nodes 3 and --backend namespaces, which needs root");
@@ -125,6 +131,9 @@ public record VerifyOptions(
         if (tlsRollout || existing.filter(cluster -> cluster.security().usesTls()).isPresent()) {
             used.add("TLS");
         }
+        if (leaderLeases) {
+            used.add("leader leases");
+        }
         if (allFeatures) {
             used.addAll(AllFeatures.NAMES);
         }
@@ -134,13 +143,18 @@ public record VerifyOptions(
     DisposableCluster createCluster(Path directory, LocalLayout layout) {
         boolean needsDisks =
                 faults.stream().anyMatch(kind -> kind.needs() == FaultKind.Needs.LOOP_DISKS);
-        return DisposableCluster.create(
-                directory,
-                layout,
-                backend.make(),
-                needsDisks,
-                unsafe,
-                upgradeFrom.map(Build::in).orElse(Build.present()));
+        DisposableCluster cluster =
+                DisposableCluster.create(
+                        directory,
+                        layout,
+                        backend.make(),
+                        needsDisks,
+                        unsafe,
+                        upgradeFrom.map(Build::in).orElse(Build.present()));
+        if (leaderLeases) {
+            cluster.nodes().forEach(node -> node.change("leader-leases", "true"));
+        }
+        return cluster;
     }
 
     public long durationNanos() {
@@ -159,6 +173,7 @@ public record VerifyOptions(
                     directory -> command.append(" --upgrade-from ").append(directory));
             command.append(tlsRollout ? " --tls-rollout" : "");
             command.append(allFeatures ? " --all-features" : "");
+            command.append(leaderLeases ? " --leader-leases" : "");
         } else {
             command.append(existing.get().flags());
         }

@@ -40,6 +40,7 @@ record ShortRun(Seed seed, Path report) {
                         Optional.empty(),
                         /* tlsRollout= */ false,
                         /* allFeatures= */ false,
+                        /* leaderLeases= */ false,
                         Topology.ONE_REGION);
         Verdicts judgement = new VerifyRun(options, reported::add).run();
         assertThat(judgement.passes())

@@ -10,6 +10,8 @@ import java.util.Locale;
 public enum Safeguard {
     /// A strong read waits until a quorum has confirmed the leader (ReadIndex).
     READ_FENCE,
+    /// A leader serves strong reads under its lease only until that ends.
+    LEASE_EXPIRY,
     /// A log entry takes effect only in the term in which it was evaluated.
     TERM_CHECK,
     /// A log entry takes effect only after the entry that it was evaluated against.

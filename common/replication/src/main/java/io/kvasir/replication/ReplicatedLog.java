@@ -18,7 +18,8 @@ public interface ReplicatedLog {
 
     /// A read barrier (ReadIndex). Confirms with a majority that this replica is the leader at some
     /// moment after the call, and waits until everything committed at the call is applied. A local
-    /// read that starts after the result is linearizable. Concurrent calls share confirmations.
+    /// read that starts after the result is linearizable. Concurrent calls share confirmations, and
+    /// a leader with a lease needs none.
     CompletableFuture<ReadIndexResult> readBarrier();
 
     Leadership leadership();

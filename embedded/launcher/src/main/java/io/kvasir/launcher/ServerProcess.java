@@ -112,6 +112,10 @@ public final class ServerProcess {
         return settings.get(key);
     }
 
+    public boolean hasSetting(String key) {
+        return settings.find(key).isPresent();
+    }
+
     /// The PID; empty if the server is not running.
     public Optional<Long> pid() {
         return process.pid();

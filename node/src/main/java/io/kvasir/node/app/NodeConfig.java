@@ -109,13 +109,15 @@ public record NodeConfig(
     /// @param stalenessMax the default staleness bound of eventually consistent reads
     /// @param electionMin,electionMax the range of the randomized election timeout
     /// @param scrubPeriod the time between a partition's scrubs; zero for none
+    /// @param leaderLeases whether this node's leaders serve strong reads under leases
     public record Timing(
             Duration heartbeat,
             Duration stalenessMax,
             Duration electionMin,
             Duration electionMax,
             Duration scrubPeriod,
-            Duration slowRequest) {
+            Duration slowRequest,
+            boolean leaderLeases) {
         public static final Timing DEFAULT =
                 new Timing(
                         Duration.ofSeconds(1),
@@ -123,7 +125,8 @@ public record NodeConfig(
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(2),
                         Duration.ofDays(7),
-                        SlowRequests.THRESHOLD_DEFAULT);
+                        SlowRequests.THRESHOLD_DEFAULT,
+                        false);
     }
 
     public NodeConfig {
@@ -163,7 +166,8 @@ public record NodeConfig(
                         settings.duration("election-timeout-min", Timing.DEFAULT.electionMin()),
                         settings.duration("election-timeout-max", Timing.DEFAULT.electionMax()),
                         settings.duration("scrub-period", Timing.DEFAULT.scrubPeriod()),
-                        SlowRequests.threshold(settings)),
+                        SlowRequests.threshold(settings),
+                        settings.flag("leader-leases", false)),
                 settings.bytes("copy-rate", COPY_BYTES_PER_SECOND_DEFAULT),
                 settings.bytes("change-logs-max", 0),
                 TlsConfig.forMember(settings),

@@ -1,6 +1,7 @@
 package io.kvasir.node.app;
 
 import io.kvasir.model.cluster.DiskReserve;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
@@ -514,6 +515,9 @@ public final class StorageNode implements AutoCloseable {
                 RatisConfig.of(self, config.bind(), port, directory.raft())
                         .withTls(raftTls(tls))
                         .withDisk(diskMonitor)
+                        .withLeases(() ->
+                                config.timing().leaderLeases()
+                                        && membership.level().has(Level.LEADER_LEASES))
                         .withEntryBytesMax(RatisConfig.LARGE_ENTRY_BYTES_MAX)
                         .withElectionTimeouts(
                                 config.timing().electionMin(), config.timing().electionMax());

@@ -73,6 +73,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The control plane stores nodes' maintenance and a raised replication factor.
     public static final Level MAINTENANCE = RULES_REPAIR;
 
+    /// Replicas grant leases to their leaders.
+    public static final Level LEADER_LEASES = RULES_REPAIR;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = RULES_REPAIR;
 

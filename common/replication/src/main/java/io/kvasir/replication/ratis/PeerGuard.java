@@ -2,6 +2,7 @@ package io.kvasir.replication.ratis;
 
 import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.ratis.convert.RatisNames;
+import io.kvasir.replication.ratis.read.Promises;
 import io.kvasir.replication.ratis.read.TermService;
 import io.kvasir.replication.ratis.transport.AppendService;
 import io.kvasir.replication.ratis.transport.DiskSignal;
@@ -70,6 +71,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
             Predicate<RaftGroupId> isOpening,
             GroupGate gate,
             Supplier<RaftServer> server,
+            Promises promises,
             PeerChannels channels,
             Executor calls) {
         this.channels = channels;
@@ -85,8 +87,8 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
                         server,
                         config.electionTimeoutMin().toMillis() / 2);
         this.appends = new AppendService(this::isNonBlocking, gate, server);
-        this.terms = new TermService(this::isAdmitted, server);
-        this.votes = new VoteService(server);
+        this.terms = new TermService(this::isAdmitted, server, promises);
+        this.votes = new VoteService(server, promises::await, calls);
         this.disk = config.disk();
     }
 

@@ -8,6 +8,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// The configuration of a replication server. All members of a group must agree on `entryBytesMax`,
 /// and it must never be lowered, because longer stored entries would become unreadable.
@@ -27,6 +28,7 @@ import java.util.Optional;
 ///   this value
 /// @param appendWait how long an append waits for its outcome after leadership is lost
 /// @param tls the transport's certificates; empty means plaintext
+/// @param leases whether leaders request leases; replicas always grant them
 @RecordBuilder
 public record RatisConfig(
         ReplicaId self,
@@ -42,7 +44,8 @@ public record RatisConfig(
         Duration installPause,
         Duration appendWait,
         Optional<PeerTls> tls,
-        LocalDisk disk)
+        LocalDisk disk,
+        BooleanSupplier leases)
         implements RatisConfigBuilder.With {
     public static final int ENTRY_BYTES_MAX = (1 << 20) - RatisSettings.ENTRY_OVERHEAD_BYTES;
 
@@ -122,7 +125,8 @@ public record RatisConfig(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(10),
                 Optional.empty(),
-                LocalDisk.AMPLE);
+                LocalDisk.AMPLE,
+                () -> false);
     }
 
     /// Sets both at once, because each is validated against the other.

@@ -20,6 +20,7 @@ import io.kvasir.replication.ratis.leader.LeadershipTracker;
 import io.kvasir.replication.ratis.leader.PendingAppends;
 import io.kvasir.replication.ratis.leader.Quorum;
 import io.kvasir.replication.ratis.leader.Watchdog;
+import io.kvasir.replication.ratis.read.Lease;
 import io.kvasir.replication.ratis.read.ReadIndex;
 import io.kvasir.replication.ratis.read.ReadIndexQueries;
 import io.kvasir.replication.ratis.storage.ApplyBacklog;
@@ -62,6 +63,7 @@ final class RatisLog implements ReplicatedLog {
     private final PendingAppends pending;
     private final LeadershipTracker leadership;
     private final FollowerTaps followers;
+    private final Lease lease;
     private final ReadIndexQueries queries;
     private final ReadIndex barrier;
     private final CommitIndex commitIndex;
@@ -105,7 +107,8 @@ final class RatisLog implements ReplicatedLog {
                         context.reader(),
                         context.entries());
         this.commitIndex = new CommitIndex(self, followers);
-        this.queries = new ReadIndexQueries(raftGroup, self, followers, context.terms());
+        this.lease = new Lease(self, config.leases());
+        this.queries = new ReadIndexQueries(raftGroup, self, followers, context.terms(), lease);
         this.flush =
                 new FlushSchedule(
                         group,
@@ -293,9 +296,16 @@ final class RatisLog implements ReplicatedLog {
     public CompletableFuture<MembershipResult> transferLeadership(ReplicaId to) {
         FollowerTap successor = followers.live().get(RatisNames.peer(to));
         RaftServer.Division running = running();
-        return successor == null || running == null
-                ? commands.transfer(to)
-                : commands.transferIfAnswering(running, to, successor);
+        if (running == null) {
+            return commands.transfer(to);
+        }
+        lease.transferBegun();
+        queries.releaseLease(view.readyTerm(running), barrier.round());
+        var transfer =
+                successor == null
+                        ? commands.transfer(to)
+                        : commands.transferIfAnswering(running, to, successor);
+        return transfer.whenComplete((_, _) -> lease.transferEnded());
     }
 
     @Override
@@ -435,6 +445,12 @@ final class RatisLog implements ReplicatedLog {
         }
 
         @Override
+        public long leaseNanos(long nowNanos) {
+            RaftServer.Division running = division;
+            return running == null ? 0 : lease.remainingNanos(running.getRaftConf(), nowNanos);
+        }
+
+        @Override
         public void demand(long round, boolean again) {
             RaftServer.Division running = division;
             long term = readyTerm();
@@ -461,7 +477,7 @@ final class RatisLog implements ReplicatedLog {
                     backlog::delay);
             SharedUpdater.install(opened, adapter, context.appliers());
             SharedThreads.runBy(context.responding(), opened);
-            Roles.install(opened);
+            Roles.install(opened, () -> context.promises().await(raftGroup));
             division = opened;
         }
 
@@ -482,6 +498,7 @@ final class RatisLog implements ReplicatedLog {
         @Override
         public void leadershipLost() {
             followers.clear();
+            var _ = lease.release(barrier.round());
             barrier.fail("leadership was lost");
         }
 

@@ -14,6 +14,7 @@ import io.kvasir.replication.log.Burst;
 import io.kvasir.replication.log.LogWriter;
 import io.kvasir.replication.log.TurnQueue;
 import io.kvasir.replication.ratis.convert.RatisNames;
+import io.kvasir.replication.ratis.read.Promises;
 import io.kvasir.replication.ratis.read.TermClient;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.GroupFiles;
@@ -74,6 +75,7 @@ public final class RatisReplicationServer implements ReplicationServer {
     private final GroupGate gate;
     private final HeartbeatCoalescer heartbeats;
     private final TermClient terms;
+    final Promises promises;
     private final PeerChannels channels;
     private final LogConnections connections;
     private final LogReader reader = new LogReader();
@@ -125,6 +127,7 @@ public final class RatisReplicationServer implements ReplicationServer {
         heartbeats =
                 new HeartbeatCoalescer(
                         config, channels, HEARTBEAT_TICKS * tickMillis(config), metrics);
+        promises = new Promises(!files.stored().isEmpty(), System::nanoTime);
         finishRemovals();
         RaftProperties properties = RatisSettings.of(config, files.none());
         server =
@@ -154,6 +157,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                                 config.installsMax(), config.installPause(), fatal, metrics),
                         gate,
                         terms,
+                        promises,
                         connections,
                         reader,
                         new EntryMemory(entryBytesMax, running::size),
@@ -246,7 +250,14 @@ public final class RatisReplicationServer implements ReplicationServer {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
-                new PeerGuard(config, opening::containsKey, gate, this::raft, channels, blocking));
+                new PeerGuard(
+                        config,
+                        opening::containsKey,
+                        gate,
+                        this::raft,
+                        promises,
+                        channels,
+                        blocking));
         channels.outgoingTls().ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
         return parameters;
     }
@@ -493,6 +504,7 @@ public final class RatisReplicationServer implements ReplicationServer {
         }
         sendHeartbeats(now);
         terms.closeUnused(now);
+        promises.removeExpired();
         connections.closeUnused(now);
     }
 

@@ -3,6 +3,7 @@ package io.kvasir.replication.ratis;
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.log.LogWriter;
 import io.kvasir.replication.ratis.convert.RatisNames;
+import io.kvasir.replication.ratis.read.Promises;
 import io.kvasir.replication.ratis.read.TermClient;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.GroupFiles;
@@ -22,6 +23,7 @@ import org.apache.ratis.server.RaftServer;
 /// @param writer the writer of all groups' logs
 /// @param gate the lock for local calls to Ratis that append or elect
 /// @param terms the client for ReadIndex term queries
+/// @param promises the leases that local replicas have granted
 /// @param connections the connections from local leaders to their followers
 /// @param reader the reader of evicted entries
 /// @param entries the heap budget for cached entries
@@ -38,6 +40,7 @@ record ServerContext(
         SnapshotInstaller installer,
         GroupGate gate,
         TermClient terms,
+        Promises promises,
         LogConnections connections,
         LogReader reader,
         EntryMemory entries,

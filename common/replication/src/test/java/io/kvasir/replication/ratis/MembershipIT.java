@@ -36,24 +36,6 @@ final class MembershipIT {
                 .withKept(new RatisConfig.Retention(1, 1));
     }
 
-    private static RatisConfig withAppendWait(RatisConfig config, Duration wait) {
-        return new RatisConfig(
-                config.self(),
-                config.listenHost(),
-                config.listenPort(),
-                config.directory(),
-                config.electionTimeoutMin(),
-                config.electionTimeoutMax(),
-                config.entryBytesMax(),
-                config.flush(),
-                config.kept(),
-                config.installsMax(),
-                config.installPause(),
-                wait,
-                config.tls(),
-                config.disk());
-    }
-
     private static List<String> write(TestCluster cluster, String prefix, int count) {
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -74,7 +56,7 @@ final class MembershipIT {
     @Test
     void formerLeaderIsRemovedOnlyOnceItKnowsTheOutcomeOfItsEntries() {
         try (TestCluster cluster =
-                TestCluster.of(3, root, config -> withAppendWait(config, TestCluster.LONG))) {
+                TestCluster.of(3, root, config -> config.withAppendWait(TestCluster.LONG))) {
             cluster.write("one");
             cluster.awaitConverged();
             TestCluster.Node former = cluster.leader();
@@ -98,7 +80,7 @@ final class MembershipIT {
     @Test
     void deadFormerLeaderIsRemovedAfterTheAppendWait() {
         try (TestCluster cluster =
-                TestCluster.of(3, root, config -> withAppendWait(config, Duration.ofSeconds(1)))) {
+                TestCluster.of(3, root, config -> config.withAppendWait(Duration.ofSeconds(1)))) {
             cluster.write("one");
             cluster.awaitConverged();
             TestCluster.Node former = cluster.leader();

@@ -87,6 +87,7 @@ final class TermClientIT {
         return queries.query(
                 RaftPeer.newBuilder().setId("n1.a").setAddress(address).build(),
                 GROUP,
+                null,
                 new TermClient.Callback() {
                     @Override
                     public void onResponse(long term) {

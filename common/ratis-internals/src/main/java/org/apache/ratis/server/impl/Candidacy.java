@@ -18,9 +18,11 @@ import org.apache.ratis.util.TimeDuration;
 final class Candidacy implements ServerInterface {
     private final RaftServerImpl replica;
     private final ServerInterface plain;
+    private final Runnable awaitLeases;
     private volatile boolean ended;
 
-    Candidacy(RaftServerImpl replica) {
+    Candidacy(RaftServerImpl replica, Runnable awaitLeases) {
+        this.awaitLeases = awaitLeases;
         this.replica = replica;
         this.plain = ServerInterface.get(replica);
     }
@@ -42,6 +44,8 @@ final class Candidacy implements ServerInterface {
 
     @Override
     public void changeToLeader() {
+        // Its vote for itself waits like any other.
+        awaitLeases.run();
         synchronized (replica) {
             if (!ended) {
                 plain.changeToLeader();

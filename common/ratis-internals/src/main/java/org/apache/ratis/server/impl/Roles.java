@@ -14,15 +14,20 @@ public final class Roles extends RoleInfo {
     private final AtomicReference<@Nullable FollowerState> follower = new AtomicReference<>();
     private final AtomicReference<@Nullable Candidate> candidate = new AtomicReference<>();
 
+    private final Runnable awaitLeases;
+
     private record Candidate(Candidacy candidacy, LeaderElection election) {}
 
-    private Roles(RaftPeerId self) {
+    private Roles(RaftPeerId self, Runnable awaitLeases) {
         super(self);
+        this.awaitLeases = awaitLeases;
     }
 
     /// Call before the replica starts.
-    public static void install(RaftServer.Division replica) {
-        PrivateMember.REPLICA_ROLE.set(replica, new Roles(replica.getId()));
+    ///
+    /// @param awaitLeases blocks until the leases that the replica has granted have ended
+    public static void install(RaftServer.Division replica, Runnable awaitLeases) {
+        PrivateMember.REPLICA_ROLE.set(replica, new Roles(replica.getId(), awaitLeases));
     }
 
     @Override
@@ -46,7 +51,7 @@ public final class Roles extends RoleInfo {
 
     @Override
     void startLeaderElection(RaftServerImpl replica, boolean force) {
-        Candidacy candidacy = new Candidacy(replica);
+        Candidacy candidacy = new Candidacy(replica, awaitLeases);
         Candidate next = new Candidate(candidacy, LeaderElection.newInstance(candidacy, force));
         if (!candidate.compareAndSet(null, next)) {
             throw new IllegalStateException(replica.getMemberId() + " is a candidate already");

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 /// Raft's ReadIndex protocol, which confirms leadership for a batch of reads per round. A round
 /// records the commit index, waits until a majority has responded to requests sent after that, and
 /// then waits until the index is applied. It needs no clocks: no responder knew a later term when
-/// it responded, so no later leader had been elected when the round began.
+/// it responded, so no later leader had been elected when the round began. A [Lease] proves the
+/// same without a round.
 public final class ReadIndex {
     /// More concurrent rounds would shorten an already short wait, and cost heartbeats.
     private static final int ROUNDS_MAX = 2;
@@ -31,6 +32,9 @@ public final class ReadIndex {
 
         /// The highest round that a majority has confirmed.
         long confirmedRound();
+
+        /// The time for which no other leader can be elected; at most 0 without a lease.
+        long leaseNanos(long nowNanos);
 
         /// Queries the followers for this round, unless they were already queried and `again` is
         /// false.
@@ -73,13 +77,27 @@ public final class ReadIndex {
 
     public CompletableFuture<ReadIndexResult> call(long nowNanos) {
         Call call = new Call(new CompletableFuture<>(), nowNanos);
+        long leaseNanos = leader.leaseNanos(nowNanos);
         String rejection = null;
+        Round leased = null;
         boolean begun = false;
         synchronized (lock) {
-            if (leader.readyTerm() == 0) {
+            long term = leader.readyTerm();
+            if (term == 0) {
                 rejection = "not the leader, or not ready";
             } else if (waiting >= CALLS_MAX) {
                 rejection = CALLS_MAX + " fences are waiting";
+            } else if (leaseNanos > 0) {
+                waiting++;
+                leased =
+                        new Round(
+                                round,
+                                term,
+                                leader.commitIndex(),
+                                nowNanos + waitNanos,
+                                List.of(call));
+                // A round without calls renews the lease.
+                begun = leaseNanos < Lease.NANOS / 4 && confirming.isEmpty() && begin(nowNanos);
             } else {
                 waiting++;
                 gathering.add(call);
@@ -88,7 +106,10 @@ public final class ReadIndex {
         }
         if (rejection != null) {
             end(call, new ReadIndexResult.Failed(rejection), nowNanos);
-        } else if (begun) {
+        } else if (leased != null) {
+            settle(leased, nowNanos);
+        }
+        if (begun) {
             advance(nowNanos);
         }
         return call.future();

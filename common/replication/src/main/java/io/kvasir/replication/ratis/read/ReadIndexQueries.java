@@ -2,6 +2,7 @@ package io.kvasir.replication.ratis.read;
 
 import io.kvasir.replication.ratis.leader.FollowerTap;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
+import io.kvasir.replication.ratis.read.TermService.LeaseRequest;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.jspecify.annotations.Nullable;
 
 /// The term queries of a ReadIndex round. The leader queries just enough followers for a quorum,
 /// choosing the fastest. If one is late, it also queries the others. If one cannot respond or
@@ -28,12 +30,18 @@ public final class ReadIndexQueries {
     private final RaftPeerId self;
     private final FollowerTaps followers;
     private final TermClient terms;
+    private final Lease lease;
 
     /// The last round for which a query was sent.
     private final AtomicLong requested = new AtomicLong();
 
     public ReadIndexQueries(
-            RaftGroupId group, RaftPeerId self, FollowerTaps followers, TermClient terms) {
+            RaftGroupId group,
+            RaftPeerId self,
+            FollowerTaps followers,
+            TermClient terms,
+            Lease lease) {
+        this.lease = lease;
         this.group = group;
         this.self = self;
         this.followers = followers;
@@ -73,7 +81,8 @@ public final class ReadIndexQueries {
         int count = 0;
         for (FollowerTap tap : fastest) {
             if (count < most
-                    && (!tap.beginQuery(round) || query(tap, new Callback(tap, term, round)))) {
+                    && (!tap.beginQuery(round)
+                            || query(tap, new Callback(tap, term, round, now)))) {
                 count++;
             }
         }
@@ -82,15 +91,31 @@ public final class ReadIndexQueries {
 
     private boolean query(FollowerTap tap, Callback callback) {
         return CodeInjectionForTesting.execute(QUERYING, self, tap.peer(), callback)
-                || terms.query(tap.address(), group, callback);
+                || terms.query(tap.address(), group, callback.request, callback);
+    }
+
+    /// Gives up the lease, and tells the followers. One that misses this only delays an election.
+    ///
+    /// @param round the latest round
+    public void releaseLease(long term, long round) {
+        if (lease.release(round)) {
+            LeaseRequest release = new LeaseRequest(true, term, round);
+            for (FollowerTap tap : followers.live().values()) {
+                var _ = terms.query(tap.address(), group, release, _ -> {});
+            }
+        }
     }
 
     private final class Callback implements TermClient.Callback {
         private final FollowerTap tap;
         private final long term;
         private final long round;
+        private final long sentNanos;
+        private final @Nullable LeaseRequest request;
 
-        Callback(FollowerTap tap, long term, long round) {
+        Callback(FollowerTap tap, long term, long round, long sentNanos) {
+            this.sentNanos = sentNanos;
+            this.request = lease.isWanted() ? new LeaseRequest(false, term, round) : null;
             this.tap = tap;
             this.term = term;
             this.round = round;
@@ -99,6 +124,9 @@ public final class ReadIndexQueries {
         @Override
         public void onResponse(long followers) {
             if (followers != TermService.UNKNOWN && followers <= term) {
+                if (request != null) {
+                    lease.granted(tap.peer(), round, sentNanos);
+                }
                 tap.confirmed(round);
             } else {
                 ReadIndexQueries.this.followers.demand(round, false);

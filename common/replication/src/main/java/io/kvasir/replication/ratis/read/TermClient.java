@@ -48,7 +48,7 @@ public final class TermClient implements AutoCloseable {
         void onResponse(long term);
 
         /// The response is late and may never come. Called at most once.
-        void late();
+        default void late() {}
     }
 
     private final PeerChannels channels;
@@ -76,11 +76,16 @@ public final class TermClient implements AutoCloseable {
     }
 
     /// @return false if the peer cannot be queried now; the callback is then not called
-    public boolean query(RaftPeer peer, RaftGroupId group, Callback callback) {
+    public boolean query(
+            RaftPeer peer,
+            RaftGroupId group,
+            TermService.@Nullable LeaseRequest lease,
+            Callback callback) {
         Link link = link(peer.getAddress());
         if (link == null
                 || !link.query(
-                        new TermService.TermQuery(group, peer.getId().toByteString()), callback)) {
+                        new TermService.TermQuery(group, peer.getId().toByteString(), lease),
+                        callback)) {
             return false;
         }
         watch();

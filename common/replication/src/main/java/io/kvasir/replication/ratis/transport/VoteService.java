@@ -1,6 +1,8 @@
 package io.kvasir.replication.ratis.transport;
 
 import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -24,8 +26,15 @@ public final class VoteService {
             RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName();
 
     private final Supplier<RaftServer> server;
+    private final Consumer<RaftGroupId> awaitLeases;
+    private final Executor waiting;
 
-    public VoteService(Supplier<RaftServer> server) {
+    /// @param awaitLeases blocks until the leases that a replica has granted have ended
+    /// @param waiting the executor for that wait, which must not hold the group's lock
+    public VoteService(
+            Supplier<RaftServer> server, Consumer<RaftGroupId> awaitLeases, Executor waiting) {
+        this.awaitLeases = awaitLeases;
+        this.waiting = waiting;
         this.server = server;
     }
 
@@ -45,8 +54,16 @@ public final class VoteService {
             RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> responses) {
         RaftGroupId group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
         try {
-            responses.onNext(VotingRules.vote(server.get().getDivision(group), request));
-            responses.onCompleted();
+            RequestVoteReplyProto reply =
+                    VotingRules.vote(server.get().getDivision(group), request);
+            boolean elects = reply.getServerReply().getSuccess() && !request.getPreVote();
+            waiting.execute(() -> {
+                if (elects) {
+                    awaitLeases.accept(group);
+                }
+                responses.onNext(reply);
+                responses.onCompleted();
+            });
         } catch (IOException | RuntimeException e) {
             LOG.info("{} does not vote: {}", group, e.toString());
             responses.onError(GrpcUtil.wrapException(e));

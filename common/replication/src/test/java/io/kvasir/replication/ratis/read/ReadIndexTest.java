@@ -19,6 +19,7 @@ final class ReadIndexTest {
         long commit = 10;
         long applied = 10;
         long confirmed = -1;
+        long leaseUntil;
         final List<Long> demanded = new ArrayList<>();
         Runnable beforeApplied = () -> {};
 
@@ -41,6 +42,11 @@ final class ReadIndexTest {
         @Override
         public long confirmedRound() {
             return confirmed;
+        }
+
+        @Override
+        public long leaseNanos(long nowNanos) {
+            return leaseUntil - nowNanos;
         }
 
         @Override
@@ -97,6 +103,36 @@ final class ReadIndexTest {
         barrier.advance(2);
         assertThat(third).isDone();
         assertThat(fourth).isDone();
+    }
+
+    @Test
+    void leaseSavesTheRoundButNotTheWaitForTheCommitIndex() {
+        leader.leaseUntil = Lease.NANOS;
+        assertThat(barrier.call(0)).isCompletedWithValue(new ReadIndexResult.Passed(10));
+
+        leader.commit = 11;
+        CompletableFuture<ReadIndexResult> call = barrier.call(0);
+        assertThat(call).isNotDone();
+        barrier.applied(11);
+        assertThat(call).isCompletedWithValue(new ReadIndexResult.Passed(11));
+        assertThat(leader.demanded).isEmpty();
+    }
+
+    @Test
+    void renewsALeaseOnceBeforeItEnds() {
+        leader.leaseUntil = Lease.NANOS;
+        assertThat(barrier.call(Lease.NANOS - 2)).isDone();
+        assertThat(barrier.call(Lease.NANOS - 1)).isDone();
+        assertThat(leader.demanded).containsExactly(1L);
+
+        assertThat(barrier.call(Lease.NANOS)).isNotDone();
+    }
+
+    @Test
+    void leaseEndsWithTheLeadership() {
+        leader.leaseUntil = Lease.NANOS;
+        leader.term = 0;
+        assertThat(barrier.call(0).join()).isInstanceOf(ReadIndexResult.Failed.class);
     }
 
     @Test

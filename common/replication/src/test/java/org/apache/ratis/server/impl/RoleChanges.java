@@ -31,6 +31,11 @@ public final class RoleChanges {
                 .submitStepDownEvent(StepDownReason.LOST_MAJORITY_HEARTBEATS);
     }
 
+    /// Starts an election without a pre-vote, which a live leader's followers would reject.
+    public static void standAtOnce(RaftServer.Division replica) {
+        ((RaftServerImpl) replica).changeToCandidate(true);
+    }
+
     /// Acts as if the election timeout had expired.
     public static void stand(RaftServer.Division replica) {
         ((RaftServerImpl) replica).changeToCandidate(false);
