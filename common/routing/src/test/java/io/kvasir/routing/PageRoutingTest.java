@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -25,7 +26,6 @@ import io.kvasir.routing.request.PageOptions;
 import io.kvasir.routing.request.Query;
 import io.kvasir.routing.request.Scan;
 import io.kvasir.routing.request.Substitutions;
-import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.testkit.cluster.FakeCluster;
 import io.kvasir.testkit.cluster.FakeNode;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import static io.kvasir.routing.RoutingCoreFixture.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -34,7 +35,6 @@ import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.Scan;
 import io.kvasir.routing.request.Substitutions;
 import io.kvasir.routing.request.TransactGet;
-import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.testkit.cluster.FakeCluster;
 import io.kvasir.testkit.cluster.FakeNode;
 import java.util.ArrayList;

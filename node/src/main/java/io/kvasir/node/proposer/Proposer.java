@@ -1,5 +1,6 @@
 package io.kvasir.node.proposer;
 
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.node.partition.command.Command;
@@ -17,7 +18,6 @@ import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
-import io.kvasir.replication.log.Burst;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -367,7 +367,7 @@ public final class Proposer {
                 metrics.commit.record(tookNanos, TimeUnit.NANOSECONDS);
                 current.overlay.applied(inFlight.entry());
                 // Responses to the same call then share a message.
-                Burst.run(() -> {
+                BatchScope.run(() -> {
                     for (Evaluated each : inFlight.operations()) {
                         each.operation().respond(each.outcome(), position.index());
                     }

@@ -4,11 +4,11 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.proto.internal.v1.PipelineRequest;
 import io.kvasir.proto.internal.v1.PipelineRequests;
 import io.kvasir.proto.internal.v1.PipelineResponse;
 import io.kvasir.proto.internal.v1.PipelineResponses;
-import io.kvasir.replication.log.Burst;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Set;
@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
 /// The calls of `Storage.Pipeline` (decision 38). Requests that arrive in one turn of the network
-/// thread start as one [Burst], and responses that complete in one turn share a message.
+/// thread start as one [BatchScope], and responses that complete in one turn share a message.
 final class Pipelines {
     /// Reading from a call pauses above this many requests without a sent response. It exceeds what
     /// a router has in flight, so that a stalled table does not block the others.
@@ -125,7 +125,7 @@ final class Pipelines {
         private final ServerCallStreamObserver<PipelineResponses> responses;
         private final Executor here;
         private final Executor later;
-        private final Executor inBursts;
+        private final Executor batched;
         private final ArrayDeque<PipelineRequest> arrived = new ArrayDeque<>();
         private final ArrayDeque<Reply> unsent = new ArrayDeque<>();
         private int pending;
@@ -138,7 +138,7 @@ final class Pipelines {
             this.responses = responses;
             this.here = here;
             this.later = later;
-            this.inBursts = Burst.passingOn(here);
+            this.batched = BatchScope.passingOn(here);
         }
 
         @Override
@@ -148,7 +148,7 @@ final class Pipelines {
             pending += message.getRequestsCount();
             paused = pending > PENDING_MAX;
             if (isFirst) {
-                later.execute(() -> Burst.run(this::serveArrived));
+                later.execute(() -> BatchScope.run(this::serveArrived));
             }
             if (!paused) {
                 responses.request(1);
@@ -157,7 +157,7 @@ final class Pipelines {
 
         private void serveArrived() {
             for (var request = arrived.poll(); request != null; request = arrived.poll()) {
-                handler.serve(request, inBursts, new Reply(this, request.getId()));
+                handler.serve(request, batched, new Reply(this, request.getId()));
             }
         }
 

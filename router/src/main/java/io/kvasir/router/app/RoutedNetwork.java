@@ -2,9 +2,9 @@ package io.kvasir.router.app;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.node.Network;
-import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.trace.GrpcTracing;
 import io.kvasir.runtime.trace.Trace;

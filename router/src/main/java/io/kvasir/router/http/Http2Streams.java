@@ -1,8 +1,8 @@
 package io.kvasir.router.http;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.router.limit.UnsentResponses;
-import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.runtime.limit.MemoryLimit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -1,6 +1,7 @@
 package io.kvasir.router.limit;
 
 import io.grpc.Context;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.TableName;
@@ -9,7 +10,6 @@ import io.kvasir.routing.request.Consistency;
 import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.Query;
-import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.routing.rpc.Timer;
 import io.kvasir.routing.rpc.Trampoline;
 import io.kvasir.runtime.trace.Trace;

@@ -1,5 +1,6 @@
 package io.kvasir.replication.log;
 
+import io.kvasir.model.batch.BatchScope;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -109,12 +110,12 @@ public final class LogWriter implements Closeable {
             this.log = log;
         }
 
-        /// Requests a write. In a burst, the writer is notified when the burst ends.
+        /// Requests a write. In a batch scope, the writer is notified when that ends.
         public void request() {
-            Burst.gather(requester, this);
+            BatchScope.gather(requester, this);
         }
 
-        /// Requests a write immediately, even in a burst. For callers that then wait for the
+        /// Requests a write immediately, even in a batch scope. For callers that then wait for the
         /// writer.
         public void requestNow() {
             LogWriter.this.request(List.of(this));
@@ -180,7 +181,7 @@ public final class LogWriter implements Closeable {
             batch.clear();
             List<Turn> more = write();
             if (sync()) {
-                Burst.run(() -> taken.forEach(turn -> attempt(turn, turn.log::synced)));
+                BatchScope.run(() -> taken.forEach(turn -> attempt(turn, turn.log::synced)));
             }
             request(more);
         } while (!taken.contains(last));

@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
@@ -10,7 +11,6 @@ import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ReplicationServer;
 import io.kvasir.replication.StateMachine;
 import io.kvasir.replication.internals.PrivateMember;
-import io.kvasir.replication.log.Burst;
 import io.kvasir.replication.log.LogWriter;
 import io.kvasir.replication.log.TurnQueue;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -161,7 +161,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                         connections,
                         reader,
                         new EntryMemory(entryBytesMax, running::size),
-                        Burst.passingOn(appliers),
+                        BatchScope.passingOn(appliers),
                         this::respond,
                         blocking,
                         fatal,

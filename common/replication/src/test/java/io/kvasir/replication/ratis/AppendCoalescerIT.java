@@ -5,11 +5,11 @@ import static io.kvasir.replication.ratis.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
-import io.kvasir.replication.log.Burst;
 import io.kvasir.replication.ratis.transport.AppendCoalescer;
 import io.kvasir.replication.ratis.transport.AppendService;
 import io.kvasir.replication.ratis.transport.PeerChannels;
@@ -68,15 +68,15 @@ final class AppendCoalescerIT {
             }
             await().atMost(TestCluster.LONG)
                     .until(() -> {
-                        appendInOneBurst(logs, "entry");
+                        appendInOneScope(logs, "entry");
                         return most.get() > 1;
                     });
         }
     }
 
-    private static List<AppendResult> appendInOneBurst(List<ReplicatedLog> logs, String text) {
+    private static List<AppendResult> appendInOneScope(List<ReplicatedLog> logs, String text) {
         List<CompletableFuture<AppendResult>> appends = new ArrayList<>();
-        Burst.run(() -> logs.forEach(log -> appends.add(log.append(bytes(text)))));
+        BatchScope.run(() -> logs.forEach(log -> appends.add(log.append(bytes(text)))));
         return appends.stream().map(TestCluster::result).toList();
     }
 
@@ -91,7 +91,7 @@ final class AppendCoalescerIT {
                     request.getEntriesCount() > 0 && tried.add(request) && tried.size() == 1);
 
             ReplicatedLog log = cluster.leader().log;
-            assertThat(appendInOneBurst(List.of(log, log, log), "again"))
+            assertThat(appendInOneScope(List.of(log, log, log), "again"))
                     .allMatch(AppendResult.Committed.class::isInstance);
             assertThat(tried)
                     .filteredOn(
@@ -131,14 +131,14 @@ final class AppendCoalescerIT {
         }
     }
 
-    /// The writer sees a burst's entries only when the burst ends, and a log's queue holds 8 MB.
+    /// The writer sees a scope's entries only when the scope ends, and a log's queue holds 8 MB.
     @Test
-    void burstThatFillsLogDoesNotDeadlock() {
+    void scopeThatFillsLogDoesNotDeadlock() {
         try (TestCluster cluster = TestCluster.of(1, root)) {
             List<ReplicatedLog> log = Collections.nCopies(12, cluster.leader().log);
             var appends =
                     CompletableFuture.supplyAsync(
-                            () -> appendInOneBurst(log, "-".repeat(1_000_000)));
+                            () -> appendInOneScope(log, "-".repeat(1_000_000)));
             assertThat(result(appends)).allMatch(AppendResult.Committed.class::isInstance);
         }
     }

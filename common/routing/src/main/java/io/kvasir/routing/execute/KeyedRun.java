@@ -2,11 +2,11 @@ package io.kvasir.routing.execute;
 
 import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.map.ClusterMap;
-import io.kvasir.routing.rpc.BatchScope;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.kvasir.routing.node;
 
 import io.grpc.ManagedChannel;
-import io.kvasir.routing.rpc.BatchScope;
+import io.kvasir.model.batch.BatchScope;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;

@@ -12,6 +12,7 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.proto.internal.v1.PipelineRequest;
 import io.kvasir.proto.internal.v1.PipelineRequests;
 import io.kvasir.proto.internal.v1.PipelineResponse;

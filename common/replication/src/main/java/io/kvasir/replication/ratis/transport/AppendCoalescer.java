@@ -1,7 +1,7 @@
 package io.kvasir.replication.ratis.transport;
 
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.replication.ReplicationMetrics;
-import io.kvasir.replication.log.Burst;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +84,7 @@ public final class AppendCoalescer {
             unsent.add(new Numbered<>(nextNumber++, request));
             unsentBytes += bytes;
         }
-        Burst.gather(flusher, request);
+        BatchScope.gather(flusher, request);
         return true;
     }
 
@@ -169,7 +169,7 @@ public final class AppendCoalescer {
 
         @Override
         public void onNext(List<Numbered<AppendEntriesReplyProto>> responses) {
-            Burst.run(() -> responses.forEach(this::deliver));
+            BatchScope.run(() -> responses.forEach(this::deliver));
         }
 
         private void deliver(Numbered<AppendEntriesReplyProto> response) {

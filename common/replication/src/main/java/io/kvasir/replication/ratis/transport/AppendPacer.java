@@ -1,6 +1,6 @@
 package io.kvasir.replication.ratis.transport;
 
-import io.kvasir.replication.log.Burst;
+import io.kvasir.model.batch.BatchScope;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,7 +93,7 @@ public final class AppendPacer {
 
     private void check() {
         List<Sender> due = takeDue();
-        Burst.run(() -> due.forEach(Sender::sendNow));
+        BatchScope.run(() -> due.forEach(Sender::sendNow));
     }
 
     private synchronized List<Sender> takeDue() {

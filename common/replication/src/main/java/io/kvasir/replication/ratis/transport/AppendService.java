@@ -1,6 +1,6 @@
 package io.kvasir.replication.ratis.transport;
 
-import io.kvasir.replication.log.Burst;
+import io.kvasir.model.batch.BatchScope;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -88,7 +88,7 @@ public final class AppendService {
 
         @Override
         public void onNext(List<Numbered<AppendEntriesRequestProto>> requests) {
-            Burst.run(() -> requests.forEach(this::take));
+            BatchScope.run(() -> requests.forEach(this::take));
         }
 
         private void take(Numbered<AppendEntriesRequestProto> numbered) {
@@ -118,7 +118,7 @@ public final class AppendService {
         }
 
         private void respond(long number, AppendEntriesReplyProto reply) {
-            Burst.gather(sender, new Numbered<>(number, reply));
+            BatchScope.gather(sender, new Numbered<>(number, reply));
         }
 
         private synchronized void send(List<Numbered<AppendEntriesReplyProto>> responses) {

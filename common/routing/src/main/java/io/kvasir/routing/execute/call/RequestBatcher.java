@@ -2,6 +2,7 @@ package io.kvasir.routing.execute.call;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.error.Throttling;
@@ -9,7 +10,6 @@ import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.proto.RequestKeyspaces;
 import io.kvasir.proto.internal.v1.WriteRequest;
-import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.routing.rpc.Timer;
 import io.kvasir.routing.rpc.Trampoline;
 import java.time.Duration;

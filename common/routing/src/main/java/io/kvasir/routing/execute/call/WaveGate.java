@@ -1,6 +1,6 @@
 package io.kvasir.routing.execute.call;
 
-import io.kvasir.routing.rpc.BatchScope;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.routing.rpc.Timer;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.kvasir.routing.transaction.run;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.TransactionSteps;
 import io.kvasir.routing.retry.Backoff;
-import io.kvasir.routing.rpc.BatchScope;
 import io.kvasir.routing.transaction.Protocol;
 import io.kvasir.routing.transaction.Protocol.Within;
 import java.time.Duration;

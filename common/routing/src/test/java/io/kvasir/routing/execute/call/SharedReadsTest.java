@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
+import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
@@ -15,7 +16,6 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.proto.v1.Consistency;
-import io.kvasir.routing.rpc.BatchScope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package io.kvasir.routing.rpc;
+package io.kvasir.model.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

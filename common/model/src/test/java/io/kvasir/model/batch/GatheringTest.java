@@ -1,4 +1,4 @@
-package io.kvasir.replication.log;
+package io.kvasir.model.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,51 +11,51 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-class BurstTest {
+class GatheringTest {
     private final List<List<String>> received = new ArrayList<>();
     private final Consumer<List<String>> receiver = received::add;
     private final Queue<Runnable> handedOver = new ArrayDeque<>();
-    private final Executor threads = Burst.passingOn(handedOver::add);
+    private final Executor threads = BatchScope.passingOn(handedOver::add);
 
     @Test
-    void deliversAllItemsWhenOutermostBurstEnds() {
+    void deliversAllItemsWhenOutermostScopeEnds() {
         Consumer<List<String>> other = received::add;
-        Burst.run(() -> {
-            Burst.gather(receiver, "a");
-            Burst.gather(other, "x");
-            Burst.run(() -> Burst.gather(receiver, "b"));
+        BatchScope.run(() -> {
+            BatchScope.gather(receiver, "a");
+            BatchScope.gather(other, "x");
+            BatchScope.run(() -> BatchScope.gather(receiver, "b"));
             assertThat(received).isEmpty();
         });
         assertThat(received).containsExactly(List.of("a", "b"), List.of("x"));
     }
 
     @Test
-    void deliversImmediatelyOutsideBurst() {
-        Burst.gather(receiver, "a");
+    void deliversImmediatelyOutsideScope() {
+        BatchScope.gather(receiver, "a");
         assertThat(received).containsExactly(List.of("a"));
     }
 
     @Test
     void deliversToAllReceiversAfterFailure() {
         assertThatThrownBy(() ->
-                        Burst.run(() -> {
-                            Burst.gather(_ -> fail(), "x");
-                            Burst.gather(receiver, "a");
+                        BatchScope.run(() -> {
+                            BatchScope.gather(items -> fail(), "x");
+                            BatchScope.gather(receiver, "a");
                             fail();
                         }))
                 .hasMessage("fault");
-        Burst.gather(receiver, "b");
+        BatchScope.gather(receiver, "b");
         assertThat(received).containsExactly(List.of("a"), List.of("b"));
     }
 
     @Test
-    void submitsTasksAsOneAndRunsThemAsBurst() {
-        Burst.run(() -> {
+    void submitsTasksAsOneAndRunsThemAsScope() {
+        BatchScope.run(() -> {
             threads.execute(() -> {
-                Burst.gather(receiver, "a");
+                BatchScope.gather(receiver, "a");
                 assertThat(received).isEmpty();
             });
-            threads.execute(() -> Burst.gather(receiver, "b"));
+            threads.execute(() -> BatchScope.gather(receiver, "b"));
         });
         assertThat(handedOver).hasSize(1);
         handedOver.remove().run();
@@ -64,21 +64,21 @@ class BurstTest {
 
     @Test
     void spreadsManyTasksOverSeveralThreads() {
-        Burst.run(() -> {
-            for (int i = 0; i <= Burst.TASKS_MAX; i++) {
-                threads.execute(() -> Burst.gather(receiver, "a"));
+        BatchScope.run(() -> {
+            for (int i = 0; i <= BatchScope.TASKS_MAX; i++) {
+                threads.execute(() -> BatchScope.gather(receiver, "a"));
             }
         });
         assertThat(handedOver).hasSize(2);
         handedOver.forEach(Runnable::run);
-        assertThat(received.stream().flatMap(List::stream)).hasSize(Burst.TASKS_MAX + 1);
+        assertThat(received.stream().flatMap(List::stream)).hasSize(BatchScope.TASKS_MAX + 1);
     }
 
     @Test
     void runsRemainingTasksAfterFailure() {
-        Burst.run(() -> {
-            threads.execute(BurstTest::fail);
-            threads.execute(() -> Burst.gather(receiver, "a"));
+        BatchScope.run(() -> {
+            threads.execute(GatheringTest::fail);
+            threads.execute(() -> BatchScope.gather(receiver, "a"));
         });
         assertThatThrownBy(handedOver.remove()::run).hasMessage("fault");
         assertThat(received).containsExactly(List.of("a"));
@@ -86,15 +86,15 @@ class BurstTest {
 
     @Test
     void deliversOutputOfSlowTaskBeforeNextTask() {
-        Burst.run(() -> {
+        BatchScope.run(() -> {
             threads.execute(() -> {
-                Burst.gather(receiver, "slow");
+                BatchScope.gather(receiver, "slow");
                 long begun = System.nanoTime();
-                while (System.nanoTime() - begun < Burst.TASKS_NANOS_MAX) {
+                while (System.nanoTime() - begun < BatchScope.TASKS_NANOS_MAX) {
                     Thread.onSpinWait();
                 }
             });
-            threads.execute(() -> Burst.gather(receiver, "next"));
+            threads.execute(() -> BatchScope.gather(receiver, "next"));
         });
         handedOver.remove().run();
         assertThat(received).containsExactly(List.of("slow"), List.of("next"));
