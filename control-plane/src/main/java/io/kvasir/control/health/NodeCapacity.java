@@ -9,8 +9,13 @@ import java.util.OptionalInt;
 /// @param diskBytes,diskFreeBytes of its data disk; 0 if unknown
 /// @param capacity how many more replicas fit in its memory; empty if unknown
 /// @param cpuLoad recent CPU utilization of its machine, 0 to 1; empty if unknown
+/// @param diskLoad the share of recent time in which requests waited for its disk
 public record NodeCapacity(
-        long diskBytes, long diskFreeBytes, OptionalInt capacity, OptionalDouble cpuLoad) {
+        long diskBytes,
+        long diskFreeBytes,
+        OptionalInt capacity,
+        OptionalDouble cpuLoad,
+        double diskLoad) {
     /// The fraction of a disk that must stay free, if that is more than the node's reserve.
     private static final double DISK_FREE_MIN = 0.02;
 
@@ -35,6 +40,6 @@ public record NodeCapacity(
 
     /// A capacity of which only the replica headroom is known.
     public static NodeCapacity ofCapacity(OptionalInt capacity) {
-        return new NodeCapacity(0, 0, capacity, OptionalDouble.empty());
+        return new NodeCapacity(0, 0, capacity, OptionalDouble.empty(), 0);
     }
 }

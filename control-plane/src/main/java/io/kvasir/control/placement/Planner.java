@@ -8,10 +8,12 @@ import io.kvasir.control.placement.balance.ProjectedUsage;
 import io.kvasir.control.placement.balance.ReplicaBalance;
 import io.kvasir.control.placement.balance.ReplicaLoadBalance;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.Saturation;
 import io.kvasir.control.placement.plan.Targets;
 import io.kvasir.control.placement.repair.NodeEvacuation;
 import io.kvasir.control.placement.repair.ReplicaRepair;
@@ -46,21 +48,22 @@ public final class Planner {
         }
         // A node that has not reported yet would look empty.
         boolean balances = limits.elastic().automaticBalance() && !overview.hasUnreportedNodes();
-        ProjectedUsage holdings = ProjectedUsage.of(overview, limits.elastic());
+        ElasticLimits elastic = Saturation.of(overview, limits.elastic()).limits();
+        ProjectedUsage holdings = ProjectedUsage.of(overview, elastic);
         if (!draft.hasActions() && balances) {
-            ReplicaBalance.plan(overview, holdings, moves, limits.elastic(), draft);
+            ReplicaBalance.plan(overview, holdings, moves, elastic, draft);
         }
         if (!draft.hasActions() && balances) {
-            ReplicaLoadBalance.plan(overview, holdings, moves, limits.elastic(), draft);
+            ReplicaLoadBalance.plan(overview, holdings, moves, elastic, draft);
         }
         if (!draft.hasActions()) {
             LeaderBalance.plan(overview, draft);
         }
         if (!draft.hasActions() && balances) {
-            LeaderRelocation.plan(overview, holdings, moves, limits.elastic(), draft);
+            LeaderRelocation.plan(overview, holdings, moves, elastic, draft);
         }
         if (!draft.hasActions() && balances) {
-            LeaderLoadBalance.plan(overview, limits.elastic(), draft);
+            LeaderLoadBalance.plan(overview, elastic, draft);
         }
         if (limits.elastic().automaticSplit()) {
             long bytesMax = SplitSize.of(overview, limits);

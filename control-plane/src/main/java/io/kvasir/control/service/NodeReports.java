@@ -82,7 +82,8 @@ final class NodeReports {
                 wire.hasReplicasRoom()
                         ? OptionalInt.of(wire.getReplicasRoom())
                         : OptionalInt.empty(),
-                wire.hasCpuLoad() ? OptionalDouble.of(wire.getCpuLoad()) : OptionalDouble.empty());
+                wire.hasCpuLoad() ? OptionalDouble.of(wire.getCpuLoad()) : OptionalDouble.empty(),
+                wire.getDiskLoad());
     }
 
     private static ReplicaReport fromWire(io.kvasir.proto.internal.v1.ReplicaReport wire) {

@@ -14,7 +14,8 @@ class DesiredNodeCountTest {
     @CsvSource({"90, 0.1, 3", "10, 0.1, 7", "90, 0.95, 8", "40, 0.55, 5"})
     void followsTheScarcerOfDiskAndCpu(long diskFreePercent, double cpu, int wanted) {
         var node =
-                new NodeCapacity(100, diskFreePercent, OptionalInt.empty(), OptionalDouble.of(cpu));
+                new NodeCapacity(
+                        100, diskFreePercent, OptionalInt.empty(), OptionalDouble.of(cpu), 0);
         assertThat(DesiredNodeCount.of(Collections.nCopies(5, node), 3)).isEqualTo(wanted);
     }
 }

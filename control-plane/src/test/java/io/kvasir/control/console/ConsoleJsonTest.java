@@ -184,7 +184,7 @@ class ConsoleJsonTest {
                                         MUSIC, 1, true, Map.of(INDEX, 250L), Map.of(), Map.of())),
                         Optional.of(Map.of(MUSIC.value(), new TableSize(10, 100))));
         NodeCapacity capacity =
-                new NodeCapacity(90, 80, OptionalInt.empty(), OptionalDouble.of(0.25));
+                new NodeCapacity(90, 80, OptionalInt.empty(), OptionalDouble.of(0.25), 0);
         Duration uptime = Duration.ofMinutes(1);
         return new ClusterSnapshot(
                 state,

@@ -94,7 +94,8 @@ class ClusterHealthTest {
                                                 100,
                                                 4,
                                                 OptionalInt.empty(),
-                                                OptionalDouble.empty()))),
+                                                OptionalDouble.empty(),
+                                                0))),
                 Verdict.DEGRADED,
                 "disk-full");
     }
@@ -102,7 +103,8 @@ class ClusterHealthTest {
     @Test
     void reportsSmallDiskThatIsInItsReserve() {
         var disk =
-                new NodeCapacity(200 << 20, 55 << 20, OptionalInt.empty(), OptionalDouble.empty());
+                new NodeCapacity(
+                        200 << 20, 55 << 20, OptionalInt.empty(), OptionalDouble.empty(), 0);
         require(observed().with(report(3, List.of(), disk)), Verdict.DEGRADED, "disk-full");
         assertThat(disk.hasDiskFor(0)).isFalse();
     }

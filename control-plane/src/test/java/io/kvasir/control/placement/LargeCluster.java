@@ -126,7 +126,7 @@ final class LargeCluster {
     }
 
     void setCpuLoad(int node, double load) {
-        set(node, new NodeCapacity(0, 0, OptionalInt.empty(), OptionalDouble.of(load)));
+        set(node, new NodeCapacity(0, 0, OptionalInt.empty(), OptionalDouble.of(load), 0));
     }
 
     /// @param replicas how many more replicas fit in the node's memory
@@ -134,7 +134,7 @@ final class LargeCluster {
         set(node, NodeCapacity.ofCapacity(OptionalInt.of(replicas)));
     }
 
-    private void set(int node, NodeCapacity capacity) {
+    void set(int node, NodeCapacity capacity) {
         observed = null;
         capacities.put(nodes.get(node).id(), capacity);
     }

@@ -78,7 +78,8 @@ class MergingPlanTest {
     @Test
     void doesNotMergeOntoFullDisks() {
         capacity =
-                new NodeCapacity(200 << 20, 40 << 20, OptionalInt.empty(), OptionalDouble.empty());
+                new NodeCapacity(
+                        200 << 20, 40 << 20, OptionalInt.empty(), OptionalDouble.empty(), 0);
         assertThat(merged()).isEmpty();
     }
 

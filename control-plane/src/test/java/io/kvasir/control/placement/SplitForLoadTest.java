@@ -2,11 +2,17 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.health.NodeCapacity;
+import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ElasticLimits;
+import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.placement.plan.Rejection;
+import io.kvasir.control.placement.plan.Saturation;
 import java.time.Duration;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +63,51 @@ class SplitForLoadTest {
                 .hasSize(NODES)
                 .extracting(Rejection::reason)
                 .containsOnly("no node has spare CPU: the idlest machine is 90% busy");
+    }
+
+    @Test
+    void splitsBelowTheThresholdsOnlyWhileANodeIsSaturatedAndAnotherIsNot() {
+        setCpuLoads(1, 1);
+        assertThat(plan(NEVER, 1e5).actions()).as("beside a node of unknown load").isEmpty();
+
+        setCpuLoads(0.8, 0.8, 0.2);
+        assertThat(plan(NEVER, 1e5).actions()).isEmpty();
+
+        setCpuLoads(1, 0.8, 0.2);
+        assertThat(plan(NEVER, 1e5).actions())
+                .extracting(Action::reason)
+                .hasSize(2)
+                .allMatch(reason -> reason.startsWith("a node is saturated"));
+
+        setCpuLoads(1, 0.8, 0.8);
+        assertThat(plan(NEVER, 1e5).actions()).isEmpty();
+    }
+
+    @Test
+    void splitsForASaturatedDiskWhateverTheCpuLoad() {
+        setCpuLoads(1, 1, 1);
+        cluster.set(0, new NodeCapacity(0, 0, OptionalInt.empty(), OptionalDouble.of(1), 1));
+        assertThat(plan(NEVER, 1e5).actions()).hasSize(1);
+    }
+
+    @Test
+    void doesNotSplitOnANodeThatIsBusyWithOtherWork() {
+        setCpuLoads(1, 0.5, 0.5);
+        assertThat(plan(NEVER, 1e8).actions()).isEmpty();
+    }
+
+    @Test
+    void mergesAimBelowWhatABusyNodeServes() {
+        setCpuLoads(0.4, 0.4, 0.4);
+        ElasticLimits configured = ElasticLimits.DEFAULT;
+        assertThat(Saturation.mergeLimits(Overview.of(cluster.snapshot()), configured))
+                .isEqualTo(configured);
+
+        setCpuLoads(0.8, 0.8, 0.8);
+        assertThat(
+                        Saturation.mergeLimits(Overview.of(cluster.snapshot()), configured)
+                                .mergedWriteUnitsMax())
+                .isLessThan(LargeCluster.HOTTEST_WRITE_UNITS / 8);
     }
 
     @Test

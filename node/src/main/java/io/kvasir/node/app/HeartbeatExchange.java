@@ -79,7 +79,7 @@ final class HeartbeatExchange {
                         .setDiskFreeBytes(disk.freeBytes())
                         .setTls(tls.status())
                         .setReplicasRoom(replicas.replicaCapacity());
-        CpuLoad.MACHINE.recent().ifPresent(report::setCpuLoad);
+        Utilization.CPU.recent().ifPresent(report::setCpuLoad);
         diagnostics.accept(report);
         membership.report(report);
         if (withInventory) {

@@ -245,7 +245,9 @@ public final class StorageNode implements AutoCloseable {
             RatisReplicationServer raft = parts.add(raft(directory));
             raftPort = raft.port();
             directory.remember(DataDirectory.RAFT_PORT, raftPort);
-            Executor lookups = threads.elastic("store-lookup-", LOOKUP_THREADS);
+            BusyTime lookups =
+                    new BusyTime(
+                            threads.elastic("store-lookup-", LOOKUP_THREADS), System::nanoTime);
             leaders =
                     parts.add(
                             new GrpcLeaderReadIndex(
@@ -264,7 +266,7 @@ public final class StorageNode implements AutoCloseable {
             directory.remember(STORAGE_PORT, rpc.port());
             admin = parts.add(admin());
             inspection.listensOn(config.host(), rpc.port(), admin.port());
-            exchange = exchange();
+            exchange = exchange(new Utilization(lookups::sample, System::nanoTime));
             heartbeats.start(config.timing().heartbeat(), reporter(hooks), this::reconcile);
             heartbeats.awaitFirstReport();
             startLoops(directory);
@@ -297,7 +299,7 @@ public final class StorageNode implements AutoCloseable {
                 admin.port());
     }
 
-    private HeartbeatExchange exchange() {
+    private HeartbeatExchange exchange(Utilization diskLoad) {
         return new HeartbeatExchange(
                 node(),
                 replicas,
@@ -317,6 +319,7 @@ public final class StorageNode implements AutoCloseable {
                 tls,
                 report ->
                         report.setServer(inspection.server())
+                                .setDiskLoad(diskLoad.recent().orElse(0))
                                 .setDelays(delays())
                                 .addAllSlowRequests(slowRequests.recent()));
     }

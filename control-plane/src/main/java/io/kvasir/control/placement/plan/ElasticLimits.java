@@ -62,6 +62,19 @@ public record ElasticLimits(
                 MergeLimits.DEFAULT);
     }
 
+    ElasticLimits withLoadThresholdsTimes(double factor) {
+        return new ElasticLimits(
+                automaticSplit,
+                automaticBalance,
+                splitBytes,
+                splitReadUnits * factor,
+                splitWriteUnits * factor,
+                splitSettle,
+                repairAfter,
+                movesMax,
+                merge);
+    }
+
     /// The size limit for the right partition of a merge.
     public long mergeBytesMax() {
         return Math.min(merge.bytesMax(), mergedBytesMax(splitBytes));
@@ -85,7 +98,10 @@ public record ElasticLimits(
 
     /// The load on a partition's leader, where 1 is the split threshold.
     public double heat(PartitionView seen) {
-        ReplicaLoad load = seen.load();
+        return heat(seen.load());
+    }
+
+    double heat(ReplicaLoad load) {
         return load.readUnits() / splitReadUnits + load.writeUnits() / splitWriteUnits;
     }
 

@@ -9,6 +9,7 @@ import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.Saturation;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;
@@ -39,6 +40,7 @@ public final class MergePlanner {
     private final Overview overview;
     private final ClusterSnapshot snapshot;
     private final ElasticLimits limits;
+    private final ElasticLimits configured;
     private final Plan.Draft draft;
     private final Set<NodeId> merging = new TreeSet<>();
     private final int fewest;
@@ -46,7 +48,8 @@ public final class MergePlanner {
     private MergePlanner(Overview overview, PlacementLimits limits, Plan.Draft draft) {
         this.overview = overview;
         this.snapshot = overview.snapshot();
-        this.limits = limits.elastic();
+        this.limits = Saturation.mergeLimits(overview, limits.elastic());
+        this.configured = limits.elastic();
         this.draft = draft;
         fewest = Math.max(snapshot.state().nodes().size(), limits.initialPartitions());
     }
@@ -104,7 +107,7 @@ public final class MergePlanner {
             }
         }
         if (!small.isEmpty()) {
-            small.keySet().removeIf(new WarmSplits(snapshot, limits)::keeps);
+            small.keySet().removeIf(new WarmSplits(snapshot, configured)::keeps);
         }
         Map<Bytes, PartitionView> lefts = endingAt(new HashSet<>(small.keySet()));
         for (Map.Entry<Bytes, PartitionView> right : small.sequencedEntrySet()) {

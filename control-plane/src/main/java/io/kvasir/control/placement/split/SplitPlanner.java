@@ -8,6 +8,7 @@ import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.Saturation;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.SplitEntry;
@@ -23,15 +24,12 @@ import org.jspecify.annotations.Nullable;
 /// The planner for splits of partitions that are too large or too busy, or that warm throughput
 /// calls for. Each node splits one partition at a time.
 public final class SplitPlanner {
-    /// If even the idlest machine is busier, a split for load only adds cost: each partition has
-    /// its own log, so more partitions mean fewer writes per entry.
-    private static final double CPU_LOAD_MAX = 0.7;
-
     private final Overview overview;
     private final ElasticLimits limits;
     private final Plan.Draft draft;
     private final Set<NodeId> splitting = new TreeSet<>();
     private final double idlestCpuLoad;
+    private final Saturation saturation;
     private final long bytesMax;
     private final SplitCapacity capacity;
     private final WarmSplits warm;
@@ -41,6 +39,7 @@ public final class SplitPlanner {
         this.limits = limits;
         this.draft = draft;
         this.idlestCpuLoad = overview.idlestCpuLoad();
+        this.saturation = Saturation.of(overview, limits);
         this.bytesMax = bytesMax;
         this.capacity = new SplitCapacity(overview);
         this.warm = new WarmSplits(overview.snapshot(), limits);
@@ -73,6 +72,7 @@ public final class SplitPlanner {
                 || overview.snapshot().state().rangeChange(entry.id()).isPresent()) {
             return;
         }
+        boolean relieves = saturation.callsForSplit(seen, group.leader());
         Cause cause =
                 warm.of(entry.id())
                         .map(split ->
@@ -81,11 +81,11 @@ public final class SplitPlanner {
                                         "warm throughput",
                                         split.reason(),
                                         Optional.of(split.at())))
-                        .orElseGet(() -> cause(leader));
+                        .orElseGet(() -> cause(leader, relieves));
         if (cause == null) {
             return;
         }
-        String obstacle = obstacle(seen, group, leader, cause);
+        String obstacle = obstacle(seen, group, leader, cause, relieves);
         if (obstacle != null) {
             draft.reject(entry.id(), "split for its " + cause.what(), obstacle);
             return;
@@ -110,13 +110,23 @@ public final class SplitPlanner {
         }
     }
 
-    private @Nullable Cause cause(ReplicaReport leader) {
+    private @Nullable Cause cause(ReplicaReport leader, boolean relieves) {
         ReplicaLoad load = leader.load();
         if (load.writeUnits() >= limits.splitWriteUnits()) {
             return load("write", load.writeUnits(), limits.splitWriteUnits());
         }
         if (load.readUnits() >= limits.splitReadUnits()) {
             return load("read", load.readUnits(), limits.splitReadUnits());
+        }
+        if (relieves && leader.storedBytes() < bytesMax) {
+            return new Cause(
+                    true,
+                    "load",
+                    String.format(
+                            Locale.ROOT,
+                            "a node is saturated, and %.0f read and %.0f write units a second are over a quarter of what this leader can serve",
+                            load.readUnits(),
+                            load.writeUnits()));
         }
         if (leader.storedBytes() >= bytesMax) {
             return new Cause(
@@ -144,11 +154,16 @@ public final class SplitPlanner {
 
     /// Why the partition cannot be split now; null if it can.
     private @Nullable String obstacle(
-            PartitionView seen, GroupReport group, ReplicaReport leader, Cause cause) {
+            PartitionView seen,
+            GroupReport group,
+            ReplicaReport leader,
+            Cause cause,
+            boolean relieves) {
         if (cause.byLoad() && !leader.load().unsplittableReason().isEmpty()) {
             return leader.load().unsplittableReason();
         }
-        if (cause.byLoad() && idlestCpuLoad > CPU_LOAD_MAX) {
+        // Such a split would only add cost: more logs mean fewer writes per entry.
+        if (cause.byLoad() && !relieves && idlestCpuLoad > Saturation.SPARE) {
             return String.format(
                     Locale.ROOT,
                     "no node has spare CPU: the idlest machine is %.0f%% busy",

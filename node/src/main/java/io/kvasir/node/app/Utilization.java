@@ -7,12 +7,12 @@ import java.util.OptionalDouble;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
-/// A moving average of the machine's CPU load, or in a container of the available processors.
-///
-/// All nodes in a process share one instance: the JVM measures load since the last call by anyone,
-/// and has no data immediately after a call.
-final class CpuLoad {
-    static final CpuLoad MACHINE = new CpuLoad(bean()::getCpuLoad, System::nanoTime);
+/// A moving average of a resource's utilization.
+final class Utilization {
+    /// That of the machine's processors, or in a container of the available ones. All nodes in a
+    /// process share it: the JVM measures load since the last call by anyone, and has no data
+    /// immediately after a call.
+    static final Utilization CPU = new Utilization(bean()::getCpuLoad, System::nanoTime);
 
     private static final Duration INTERVAL_MIN = Duration.ofMillis(500);
 
@@ -25,7 +25,7 @@ final class CpuLoad {
     private double load = Double.NaN;
 
     /// @param loadSinceLastSample 0 to 1; negative if unknown
-    CpuLoad(DoubleSupplier loadSinceLastSample, LongSupplier nanoTime) {
+    Utilization(DoubleSupplier loadSinceLastSample, LongSupplier nanoTime) {
         this.loadSinceLastSample = loadSinceLastSample;
         this.nanoTime = nanoTime;
         this.requestedAt = nanoTime.getAsLong();

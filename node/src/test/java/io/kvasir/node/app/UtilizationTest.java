@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.within;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class CpuLoadTest {
+class UtilizationTest {
     private long now;
     private double latest;
     private int requested;
-    private final CpuLoad load = new CpuLoad(this::latest, () -> now);
+    private final Utilization load = new Utilization(this::latest, () -> now);
 
     private double latest() {
         requested++;

@@ -1,0 +1,118 @@
+package io.kvasir.control.placement.plan;
+
+import io.kvasir.control.health.NodeReport;
+import io.kvasir.model.cluster.NodeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/// The load thresholds of nodes that reach their limit below the configured ones (decision 24). A
+/// node's load and utilization show what it can serve, and a partition should have only a part of
+/// that.
+public final class Saturation {
+    /// A resource can take more load up to this utilization.
+    public static final double SPARE = 0.7;
+
+    private static final double SATURATED = 0.9;
+
+    /// From this utilization on, a merge must not produce a partition that would be split again.
+    private static final double BUSY = 0.5;
+
+    /// A partition should use less than one in this many parts of a node, so that it fits
+    /// elsewhere.
+    private static final int PARTS = 4;
+
+    /// A node with less than this share of the configured thresholds is busy for other reasons.
+    private static final double HEAT_MIN = 0.001;
+
+    /// The time until a new node's CPU load is an average, and comparable with those of others.
+    private static final Duration STARTING = Duration.ofSeconds(30);
+
+    private static final List<ToDoubleFunction<NodeReport>> RESOURCES =
+            List.of(Saturation::cpuLoad, node -> node.capacity().diskLoad());
+
+    private final ElasticLimits configured;
+
+    /// The factors below 1 for the load thresholds.
+    private final Map<NodeId, Double> factors = new HashMap<>();
+
+    private double busiestFactor;
+
+    private Saturation(ElasticLimits configured) {
+        this.configured = configured;
+    }
+
+    /// Lowers the thresholds while a resource is saturated on one node and spare on another.
+    public static Saturation of(Overview overview, ElasticLimits configured) {
+        Saturation found = new Saturation(configured);
+        List<NodeReport> nodes = reports(overview);
+        for (ToDoubleFunction<NodeReport> resource : RESOURCES) {
+            if (nodes.stream().anyMatch(node -> resource.applyAsDouble(node) <= SPARE)) {
+                found.measure(nodes, resource, SATURATED);
+            }
+        }
+        return found;
+    }
+
+    /// The limits for merges, which must also hold after splits have ended the saturation.
+    public static ElasticLimits mergeLimits(Overview overview, ElasticLimits configured) {
+        Saturation found = new Saturation(configured);
+        if (configured.automaticSplit()) {
+            RESOURCES.forEach(resource -> found.measure(reports(overview), resource, BUSY));
+        }
+        return found.limits();
+    }
+
+    private static List<NodeReport> reports(Overview overview) {
+        return overview.leaderNodes().stream()
+                .flatMap(node -> overview.snapshot().observed().report(node.id()).stream())
+                .toList();
+    }
+
+    /// NaN if it is unknown, which is neither spare nor saturated.
+    private static double cpuLoad(NodeReport node) {
+        return node.delays().filter(own -> own.uptime().compareTo(STARTING) < 0).isPresent()
+                ? Double.NaN
+                : node.capacity().cpuLoad().orElse(Double.NaN);
+    }
+
+    /// Does nothing unless a node with load uses the resource at least to `utilizationMin`.
+    private void measure(
+            List<NodeReport> nodes,
+            ToDoubleFunction<NodeReport> resource,
+            double utilizationMin) {
+        if (nodes.stream()
+                .noneMatch(node ->
+                        resource.applyAsDouble(node) >= utilizationMin
+                                && heat(node) >= HEAT_MIN)) {
+            return;
+        }
+        for (NodeReport node : nodes) {
+            double utilization = resource.applyAsDouble(node);
+            double factor = Math.max(HEAT_MIN, heat(node)) / utilization / PARTS;
+            if (factor < 1) {
+                factors.merge(node.node().id(), factor, Math::min);
+            }
+            if (utilization >= utilizationMin) {
+                busiestFactor = Math.max(busiestFactor, Math.min(1, factor));
+            }
+        }
+    }
+
+    private double heat(NodeReport node) {
+        return node.replicas().stream().mapToDouble(each -> configured.heat(each.load())).sum();
+    }
+
+    /// The limits for rebalancing. The busy node that serves most sets them, because another may
+    /// have just lost leaders, or share its machine.
+    public ElasticLimits limits() {
+        return busiestFactor == 0 ? configured : configured.withLoadThresholdsTimes(busiestFactor);
+    }
+
+    /// Whether the partition uses too large a part of its leader's node.
+    public boolean callsForSplit(Overview.PartitionView seen, NodeId leader) {
+        return configured.heat(seen) >= factors.getOrDefault(leader, Double.POSITIVE_INFINITY);
+    }
+}
