@@ -11,6 +11,7 @@ import io.kvasir.bench.compare.QueueBenchmark;
 import io.kvasir.bench.compare.RecoveryBenchmark;
 import io.kvasir.bench.compare.ReplicationBenchmark;
 import io.kvasir.bench.compare.RunCommand;
+import io.kvasir.bench.compare.ScaleBenchmark;
 import io.kvasir.bench.compare.TtlCommand;
 import io.kvasir.bench.compare.VectorBenchmark;
 import io.kvasir.bench.cost.CostCommand;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Command;
             CompareCommand.class,
             RunCommand.class,
             GrowthCommand.class,
+            ScaleBenchmark.class,
             OverloadCommand.class,
             HotKeyCommand.class,
             QueueBenchmark.class,

@@ -80,13 +80,10 @@ public final class Saturation {
 
     /// Does nothing unless a node with load uses the resource at least to `utilizationMin`.
     private void measure(
-            List<NodeReport> nodes,
-            ToDoubleFunction<NodeReport> resource,
-            double utilizationMin) {
+            List<NodeReport> nodes, ToDoubleFunction<NodeReport> resource, double utilizationMin) {
         if (nodes.stream()
                 .noneMatch(node ->
-                        resource.applyAsDouble(node) >= utilizationMin
-                                && heat(node) >= HEAT_MIN)) {
+                        resource.applyAsDouble(node) >= utilizationMin && heat(node) >= HEAT_MIN)) {
             return;
         }
         for (NodeReport node : nodes) {

@@ -6,6 +6,7 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
+import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
@@ -85,6 +86,12 @@ final class RocksPartitionStore implements PartitionStore {
 
     @Override
     public Lookup get(Bytes key, Tier tier) {
+        if (SimulatedDisk.IS_ON && Space.ITEM.holds(key) && !SimulatedDisk.isCached(key)) {
+            if (tier == Tier.CACHE) {
+                return Lookup.NotCached.INSTANCE;
+            }
+            SimulatedDisk.read(key);
+        }
         delayMiss(key, tier);
         Generation generation = acquire();
         try {

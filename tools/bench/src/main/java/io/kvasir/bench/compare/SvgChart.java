@@ -1,6 +1,7 @@
 package io.kvasir.bench.compare;
 
 import io.kvasir.bench.compare.Growth.Step;
+import io.kvasir.bench.compare.ScaleBenchmark.Sample;
 import io.kvasir.bench.load.Window;
 import java.text.NumberFormat;
 import java.util.ArrayList;
@@ -108,6 +109,44 @@ final class SvgChart {
         return chart.svg + "</svg>\n";
     }
 
+    /// Shows throughput over time, below what the nodes' disks allow.
+    static String ofScale(List<Sample> samples) {
+        SvgChart chart = new SvgChart(List.of("measured", "limit of the disks"));
+        int width = 2 * PANEL_WIDTH;
+        int bottom = MARGIN + INSET + GROWTH_HEIGHT;
+        chart.begin(width + 2 * MARGIN, bottom + MARGIN);
+        chart.text(MARGIN, MARGIN + INSET - 16, "start", "strong reads per second");
+        chart.text(MARGIN + width / 2, bottom + 42, "middle", "minutes");
+        double yScale =
+                GROWTH_HEIGHT
+                        / chart.grid(1.1 * samples.getLast().capacity(), MARGIN, bottom, width);
+        StringBuilder measured = new StringBuilder();
+        StringBuilder limit = new StringBuilder();
+        int nodes = 0;
+        int x = MARGIN;
+        for (Sample sample : samples) {
+            int from = x;
+            x = MARGIN + width * sample.seconds() / samples.getLast().seconds();
+            int y = bottom - (int) (yScale * sample.capacity());
+            limit.append(from + "," + y + " " + x + "," + y + " ");
+            measured.append(
+                    x
+                            + ","
+                            + (bottom - (int) (yScale * sample.reads().operationsPerSecond()))
+                            + " ");
+            if (sample.nodes() != nodes) {
+                nodes = sample.nodes();
+                chart.text(from + 6, y - 6, "start", nodes + " nodes");
+            }
+            if (sample.seconds() % 60 == 0) {
+                chart.text(x, bottom + 20, "middle", Integer.toString(sample.seconds() / 60));
+            }
+        }
+        chart.polyline(limit, COLOURS[1]);
+        chart.polyline(measured, COLOURS[0]);
+        return chart.svg + "</svg>\n";
+    }
+
     private void latencies(String workload, List<Step> steps, int left, int top) {
         int bottom = top + GROWTH_HEIGHT;
         double slowest =
@@ -115,7 +154,7 @@ final class SvgChart {
                         steps.stream().map(Step::result).toList(),
                         window -> window.percentileMillis(P99));
         // The factor leaves space for the label above the highest point.
-        double ceiling = grid(1.1 * slowest, left, bottom);
+        double ceiling = grid(1.1 * slowest, left, bottom, GROWTH_WIDTH);
         text(left, top - 16, "start", workload + ": latency in ms");
         text(left + GROWTH_WIDTH / 2, bottom + 42, "middle", "items (logarithmic)");
         double first = Math.log10((double) steps.getFirst().items());
@@ -149,7 +188,7 @@ final class SvgChart {
     }
 
     /// Draws horizontal lines at round values from 0, and returns the highest one.
-    private double grid(double atLeast, int left, int bottom) {
+    private double grid(double atLeast, int left, int bottom, int width) {
         double power = Math.pow(10, Math.floor(Math.log10(atLeast / GRID_LINES_MAX)));
         double step =
                 power
@@ -162,7 +201,7 @@ final class SvgChart {
             int y = bottom - GROWTH_HEIGHT * i / lines;
             add(
                     "<path d=\"M %d %d h %d\" stroke=\"%s\"/>%n",
-                    left, y, GROWTH_WIDTH, i == 0 ? "#495057" : "#e9ecef");
+                    left, y, width, i == 0 ? "#495057" : "#e9ecef");
             text(left - 8, y + 4, "end", NumberFormat.getInstance(Locale.ROOT).format(i * step));
         }
         return lines * step;
