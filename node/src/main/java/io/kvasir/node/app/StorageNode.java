@@ -281,7 +281,7 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private void guardDisk(RocksNodeStore rocks) {
-        rocks.paceCompactions(() -> replicas.pacer().share(Priority.HIGH));
+        rocks.paceCompactions(() -> replicas.pacer().share(Priority.COMPACTION));
         replicas.admitBy(
                 new DiskAdmission(id().value(), diskMonitor, id -> capacity.of(id).table()));
         disk.bind(registry);

@@ -28,10 +28,12 @@ public final class BackgroundPacer implements AutoCloseable {
 
     /// The range of the share for a kind of work.
     public enum Priority {
-        /// Durability or disk space depends on it: compactions, snapshots and change logs.
+        /// Durability or disk space depends on it: snapshots and change logs.
         HIGH(1 / 2.0, 1),
         /// Someone waits for it: expiry, backfills and backups.
         NORMAL(1 / 4.0, 1),
+        /// Compactions, whose rate limiter adds what writes need.
+        COMPACTION(1 / 16.0, 1),
         /// It only improves statistics.
         LOW(1 / 16.0, 1 / 4.0);
 

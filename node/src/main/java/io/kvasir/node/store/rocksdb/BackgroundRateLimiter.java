@@ -11,6 +11,9 @@ final class BackgroundRateLimiter implements AutoCloseable {
     /// The target time for clearing the compaction backlog.
     private static final long COMPACTION_SECONDS = 10;
 
+    /// A generous estimate of the bytes that compactions write for each byte that is stored.
+    private static final long WRITE_AMPLIFICATION = 20;
+
     /// The limit while a caller waits for a flush.
     private static final long BYTES_PER_SECOND_LIFTED = 4L << 30;
 
@@ -32,10 +35,14 @@ final class BackgroundRateLimiter implements AutoCloseable {
     /// @param compactionBytes the compaction backlog
     /// @param flushBytes the size of the full write buffers, which may stall writes until they are
     ///   flushed
+    /// @param writtenBytes the bytes stored in the last second. Compactions keep up with them at up
+    ///   to half of their full speed, whatever their share.
     /// @param share the share of their full speed at which compactions may run
-    static long bytesPerSecond(long compactionBytes, long flushBytes, double share) {
-        long compaction = BYTES_PER_SECOND_MIN + compactionBytes / COMPACTION_SECONDS;
-        return (long) (compaction * share) + flushBytes;
+    static long bytesPerSecond(
+            long compactionBytes, long flushBytes, long writtenBytes, double share) {
+        long full = BYTES_PER_SECOND_MIN + compactionBytes / COMPACTION_SECONDS;
+        long needed = Math.min(full / 2, WRITE_AMPLIFICATION * writtenBytes);
+        return Math.max((long) (full * share), needed) + flushBytes;
     }
 
     /// Effectively removes the limit, until the first `adapt` after `restoreLimit`.
@@ -48,8 +55,9 @@ final class BackgroundRateLimiter implements AutoCloseable {
         lifted = false;
     }
 
-    synchronized void adapt(long compactionBytes, long flushBytes, double share) {
-        long wanted = bytesPerSecond(compactionBytes, flushBytes, share);
+    synchronized void adapt(
+            long compactionBytes, long flushBytes, long writtenBytes, double share) {
+        long wanted = bytesPerSecond(compactionBytes, flushBytes, writtenBytes, share);
         if (!lifted && wanted != limiter.getBytesPerSecond()) {
             limiter.setBytesPerSecond(wanted);
         }

@@ -39,6 +39,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.TickerType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,10 @@ public final class RocksNodeStore implements NodeStore {
     private final AccessOptions access;
     private final CorruptSstLog corruptSsts;
     private volatile DoubleSupplier compactionShare = () -> 1;
+
+    /// The total at the last update of the rate limit.
+    private long writtenBytes;
+
     private final RocksDB database;
     private final ColumnFamilyHandle defaultFamily;
     private final ConcurrentSkipListMap<PartitionId, RocksPartitionStore> stores =
@@ -136,11 +141,14 @@ public final class RocksNodeStore implements NodeStore {
 
     private void updateRateLimit() {
         limitCompactions();
+        long before = writtenBytes;
+        writtenBytes = options.statistics.getTickerCount(TickerType.BYTES_WRITTEN);
         try {
             options.rateLimiter.adapt(
                     database.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"),
                     database.getAggregatedLongProperty("rocksdb.num-immutable-mem-table")
                             * options.columnFamily.writeBufferSize(),
+                    writtenBytes - before,
                     compactionShare.getAsDouble());
         } catch (RocksDBException e) {
             // Keep the current rate limit.
