@@ -1,6 +1,5 @@
 package io.kvasir.node.app;
 
-import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
@@ -39,6 +38,7 @@ import io.kvasir.node.store.rocksdb.RocksNodeStore;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.internal.v1.NodeDelays;
 import io.kvasir.proto.tls.Role;
+import io.kvasir.replication.log.BatchingExecutor;
 import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
@@ -443,7 +443,7 @@ public final class StorageNode implements AutoCloseable {
                 new GrpcSnapshotSource(this::addressOf, membership.cluster(), tls.credentials()),
                 leaders,
                 faults,
-                BatchScope.passingOn(proposers),
+                new BatchingExecutor(proposers),
                 lookups,
                 new ProposerClock(
                         System::nanoTime,

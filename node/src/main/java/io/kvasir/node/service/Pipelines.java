@@ -9,6 +9,7 @@ import io.kvasir.proto.internal.v1.PipelineRequest;
 import io.kvasir.proto.internal.v1.PipelineRequests;
 import io.kvasir.proto.internal.v1.PipelineResponse;
 import io.kvasir.proto.internal.v1.PipelineResponses;
+import io.kvasir.replication.log.BatchingExecutor;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Set;
@@ -138,7 +139,7 @@ final class Pipelines {
             this.responses = responses;
             this.here = here;
             this.later = later;
-            this.batched = BatchScope.passingOn(here);
+            this.batched = new BatchingExecutor(here);
         }
 
         @Override

@@ -2,10 +2,7 @@ package io.kvasir.model.batch;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// so requests that arrive together share messages, syncs and thread wake-ups. Code in a scope must
 /// therefore never wait for work that it has deferred.
 public final class BatchScope {
-    /// The most tasks submitted as one unit. The rest go to other threads of the pool.
-    static final int TASKS_MAX = 32;
-
-    /// After this time a scope of tasks ends and a new one starts, so a slow task delays few
-    /// others.
-    static final long TASKS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
-
     private static final ThreadLocal<@Nullable ArrayDeque<Runnable>> DEFERRED = new ThreadLocal<>();
 
     private record Gathered<T>(Consumer<List<T>> receiver, List<T> items) implements Runnable {
@@ -89,43 +79,5 @@ public final class BatchScope {
             }
         }
         deferred.add(new Gathered<>(receiver, new ArrayList<>(List.of(item))));
-    }
-
-    /// An executor that submits a scope's tasks to `threads` as one unit, which runs in a scope.
-    public static Executor passingOn(Executor threads) {
-        Consumer<List<Runnable>> receiver = tasks -> passOn(tasks, threads);
-        return task -> gather(receiver, task);
-    }
-
-    private static void passOn(List<Runnable> tasks, Executor threads) {
-        if (tasks.size() == 1) {
-            threads.execute(tasks.getFirst());
-            return;
-        }
-        for (int from = 0; from < tasks.size(); from += TASKS_MAX) {
-            Iterator<Runnable> some =
-                    tasks.subList(from, Math.min(tasks.size(), from + TASKS_MAX)).iterator();
-            threads.execute(() -> runAll(some));
-        }
-    }
-
-    /// Runs all tasks, even if one throws.
-    private static void runAll(Iterator<Runnable> tasks) {
-        try {
-            while (tasks.hasNext()) {
-                run(() -> runSome(tasks));
-            }
-        } finally {
-            if (tasks.hasNext()) {
-                runAll(tasks);
-            }
-        }
-    }
-
-    private static void runSome(Iterator<Runnable> tasks) {
-        long begun = System.nanoTime();
-        do {
-            tasks.next().run();
-        } while (tasks.hasNext() && System.nanoTime() - begun < TASKS_NANOS_MAX);
     }
 }

@@ -1,6 +1,5 @@
 package io.kvasir.replication.ratis;
 
-import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
@@ -11,6 +10,7 @@ import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ReplicationServer;
 import io.kvasir.replication.StateMachine;
 import io.kvasir.replication.internals.PrivateMember;
+import io.kvasir.replication.log.BatchingExecutor;
 import io.kvasir.replication.log.LogWriter;
 import io.kvasir.replication.log.TurnQueue;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -138,12 +138,8 @@ public final class RatisReplicationServer implements ReplicationServer {
                         .setParameters(parameters(config))
                         .build();
         RaftServerConfigKeys.setStorageDir(properties, List.of(files.logs().toFile()));
-        marking =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofPlatform().daemon().name("raft-marks").factory());
-        clock =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofPlatform().daemon().name("raft-clock").factory());
+        marking = timer("raft-marks");
+        clock = timer("raft-clock");
         terms = new TermClient(channels, clock, config.electionTimeoutMax().toNanos());
         context =
                 new ServerContext(
@@ -161,12 +157,17 @@ public final class RatisReplicationServer implements ReplicationServer {
                         connections,
                         reader,
                         new EntryMemory(entryBytesMax, running::size),
-                        BatchScope.passingOn(appliers),
+                        new BatchingExecutor(appliers),
                         this::respond,
                         blocking,
                         fatal,
                         metrics);
         start(config);
+    }
+
+    private static ScheduledExecutorService timer(String name) {
+        return Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().daemon().name(name).factory());
     }
 
     private LogWriter writer(RatisConfig config, FatalHandler fatal, ReplicationMetrics metrics)

@@ -1,6 +1,6 @@
 package io.kvasir.replication.ratis.transport;
 
-import io.kvasir.model.batch.BatchScope;
+import io.kvasir.replication.log.BatchingExecutor;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
@@ -45,7 +45,7 @@ public final class PeerChannels implements AutoCloseable {
                 EPOLL
                         ? new EpollEventLoopGroup(count, factory)
                         : new NioEventLoopGroup(count, factory);
-        this.tasks = BatchScope.passingOn(threads);
+        this.tasks = new BatchingExecutor(threads);
     }
 
     /// The TLS for Ratis's own connections, which carry votes and snapshot notifications.

@@ -1,8 +1,9 @@
-package io.kvasir.model.batch;
+package io.kvasir.replication.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.model.batch.BatchScope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,11 +12,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-class GatheringTest {
+class BatchingExecutorTest {
     private final List<List<String>> received = new ArrayList<>();
     private final Consumer<List<String>> receiver = received::add;
     private final Queue<Runnable> handedOver = new ArrayDeque<>();
-    private final Executor threads = BatchScope.passingOn(handedOver::add);
+    private final Executor threads = new BatchingExecutor(handedOver::add);
 
     @Test
     void deliversAllItemsWhenOutermostScopeEnds() {
@@ -65,19 +66,19 @@ class GatheringTest {
     @Test
     void spreadsManyTasksOverSeveralThreads() {
         BatchScope.run(() -> {
-            for (int i = 0; i <= BatchScope.TASKS_MAX; i++) {
+            for (int i = 0; i <= BatchingExecutor.TASKS_MAX; i++) {
                 threads.execute(() -> BatchScope.gather(receiver, "a"));
             }
         });
         assertThat(handedOver).hasSize(2);
         handedOver.forEach(Runnable::run);
-        assertThat(received.stream().flatMap(List::stream)).hasSize(BatchScope.TASKS_MAX + 1);
+        assertThat(received.stream().flatMap(List::stream)).hasSize(BatchingExecutor.TASKS_MAX + 1);
     }
 
     @Test
     void runsRemainingTasksAfterFailure() {
         BatchScope.run(() -> {
-            threads.execute(GatheringTest::fail);
+            threads.execute(BatchingExecutorTest::fail);
             threads.execute(() -> BatchScope.gather(receiver, "a"));
         });
         assertThatThrownBy(handedOver.remove()::run).hasMessage("fault");
@@ -90,7 +91,7 @@ class GatheringTest {
             threads.execute(() -> {
                 BatchScope.gather(receiver, "slow");
                 long begun = System.nanoTime();
-                while (System.nanoTime() - begun < BatchScope.TASKS_NANOS_MAX) {
+                while (System.nanoTime() - begun < BatchingExecutor.TASKS_NANOS_MAX) {
                     Thread.onSpinWait();
                 }
             });
