@@ -66,10 +66,11 @@ public final class Promises {
         return forgottenUntilNanos - now > 0 || (last != null && last.untilNanos() - now > 0);
     }
 
-    /// Blocks until no earlier leader holds a lease from this server's replica: at most `NANOS`,
-    /// once that has entered a later term.
+    /// Blocks until the promises made so far have ended. It does not wait for later ones, which a
+    /// new leader may renew for as long as it leads.
     public void await(RaftGroupId group) {
-        while (holds(group)) {
+        long endNanos = nanos.getAsLong() + NANOS;
+        while (holds(group) && endNanos - nanos.getAsLong() > 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }
     }

@@ -43,6 +43,21 @@ final class PromisesTest {
     }
 
     @Test
+    void doesNotWaitForTheLeasesOfTheNewLeader() {
+        Promises renewed = new Promises(false, () -> now += Promises.NANOS / 20);
+        renewed.grant(GROUP, 3, 1, () -> 3);
+        long begun = now;
+        now += 100 * Promises.NANOS;
+        // It stands for a promise that is renewed again and again.
+        renewed.grant(GROUP, 4, 1, () -> 4);
+        now = begun;
+
+        renewed.await(GROUP);
+
+        assertThat(now - begun).isBetween(Promises.NANOS, 2 * Promises.NANOS);
+    }
+
+    @Test
     void aRestartedServerAssumesThatItHasJustPromised() {
         Promises restarted = new Promises(true, () -> now);
         restarted.release(GROUP, 5, 2);
