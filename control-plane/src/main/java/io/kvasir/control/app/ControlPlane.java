@@ -479,9 +479,10 @@ public final class ControlPlane implements AutoCloseable {
         return parts.gate().leader();
     }
 
-    /// The size of the Raft group, as known to this member.
+    /// The size of the Raft group, as known to this member; 0 until it is a voter itself.
     public int votingMembers() {
-        return parts.log().status().members().size();
+        ReplicaStatus status = parts.log().status();
+        return status.role() == ReplicaStatus.Role.LEARNER ? 0 : status.members().size();
     }
 
     /// Waits until this member knows a leader and, if it is the leader itself, is ready to serve.

@@ -390,19 +390,11 @@ class ControlPlaneIT {
         await().atMost(WAIT).until(() -> members.get(lost).leader().isPresent());
         int other = (lost + 1) % 3;
         String before = members.get(lost).leader().orElseThrow();
-        await().atMost(WAIT).until(() -> memberCount(members) == 3);
+        await().atMost(WAIT).until(() -> members.get(lost).votingMembers() == 3);
         members.get(other).close();
 
         assertThat(tables.describe("orders")).isEqualTo(created);
         assertThat(before).isNotEqualTo(members.get(lost).id());
-    }
-
-    private static long memberCount(List<ControlPlane> members) {
-        return members.stream()
-                .filter(ControlPlane::isLeading)
-                .mapToLong(ControlPlane::votingMembers)
-                .findFirst()
-                .orElse(0);
     }
 
     private static void wipe(Path data) throws IOException {
