@@ -10,6 +10,7 @@ import io.kvasir.replication.ratis.transport.GroupGate;
 import io.kvasir.replication.ratis.transport.HeartbeatService;
 import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import io.kvasir.replication.ratis.transport.PeerChannels;
+import io.kvasir.replication.ratis.transport.SnapshotNotifications;
 import io.kvasir.replication.ratis.transport.VoteService;
 import java.util.EnumSet;
 import java.util.concurrent.Executor;
@@ -60,6 +61,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final AppendService appends;
     private final TermService terms;
     private final VoteService votes;
+    private final SnapshotNotifications notifications;
     private final LocalDisk disk;
 
     /// @param isOpening whether a group is still being opened. Ratis would accept a call to it, and
@@ -89,6 +91,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         this.appends = new AppendService(this::isNonBlocking, gate, server);
         this.terms = new TermService(this::isAdmitted, server, promises);
         this.votes = new VoteService(server, promises::await, calls);
+        this.notifications = new SnapshotNotifications(server);
         this.disk = config.disk();
     }
 
@@ -228,7 +231,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         private final ServerCall<Q, A> call;
         private volatile boolean rejected;
 
-        /// The group whose lock the call needs; null if it neither appends nor elects.
+        /// The group whose lock the call needs; null if it changes neither its log nor its leader.
         private volatile @Nullable RaftGroupId entered;
 
         Checked(ServerCall<Q, A> call, ServerCall.Listener<Q> next) {
@@ -258,10 +261,15 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
                 return;
             }
             entered =
-                    appendsOrElects(message)
-                            ? ProtoUtils.toRaftGroupId(request.getRaftGroupId())
-                            : null;
-            exclusively(() -> super.onMessage(message));
+                    needsGate(message) ? ProtoUtils.toRaftGroupId(request.getRaftGroupId()) : null;
+            exclusively(() -> super.onMessage(admitted(message)));
+        }
+
+        @SuppressWarnings("unchecked") // The result has the message's type.
+        private Q admitted(Q message) {
+            return message instanceof InstallSnapshotRequestProto notification
+                    ? (Q) notifications.admitted(notification)
+                    : message;
         }
 
         private void exclusively(Runnable next) {
@@ -301,8 +309,9 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         }
     }
 
-    private static boolean appendsOrElects(Object message) {
+    private static boolean needsGate(Object message) {
         return message instanceof AppendEntriesRequestProto
+                || message instanceof InstallSnapshotRequestProto
                 || message instanceof RequestVoteRequestProto
                 || message instanceof StartLeaderElectionRequestProto;
     }

@@ -19,12 +19,17 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -114,6 +119,63 @@ final class PeerGuardIT {
                     });
             assertThat(cluster.leader().log.leadership().term()).isLessThan(100);
         }
+    }
+
+    @Test
+    void lateSnapshotNotificationsLeaveTheMembersAlone() {
+        try (TestCluster cluster = TestCluster.of(1, root)) {
+            TestCluster.Node node = cluster.leader();
+            long term = node.log.leadership().term();
+
+            assertThat(membersAfterNotification(cluster, node, term - 1, 50, 2))
+                    .as("from a deposed leader")
+                    .isEqualTo(1);
+            assertThat(membersAfterNotification(cluster, node, 100, 50, 3)).isEqualTo(3);
+            assertThat(membersAfterNotification(cluster, node, 100, 40, 4))
+                    .as("overtaken by a later one")
+                    .isEqualTo(3);
+            assertThat(membersAfterNotification(cluster, node, 100, 60, 4)).isEqualTo(4);
+            assertThat(membersAfterNotification(cluster, node, 101, 40, 5))
+                    .as("from a leader that lacks the uncommitted change")
+                    .isEqualTo(5);
+        }
+    }
+
+    /// @param index that of the configuration in the notification, which has this many members
+    private int membersAfterNotification(
+            TestCluster cluster, TestCluster.Node node, long term, long index, int members) {
+        RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
+        for (String id : List.of("n9.z", "n1.a", "n8.z", "n7.z", "n6.z").subList(0, members)) {
+            configuration.addPeers(
+                    RaftPeer.newBuilder()
+                            .setId(id)
+                            .setAddress("127.0.0.1:" + node.port)
+                            .build()
+                            .getRaftPeerProto());
+        }
+        InstallSnapshotRequestProto notification =
+                InstallSnapshotRequestProto.newBuilder()
+                        .setServerRequest(to(cluster, "n1.a"))
+                        .setLeaderTerm(term)
+                        .setNotification(
+                                NotificationProto.newBuilder()
+                                        .setFirstAvailableTermIndex(
+                                                TermIndexProto.getDefaultInstance()))
+                        .setLastRaftConfigurationLogEntryProto(
+                                LogEntryProto.newBuilder()
+                                        .setIndex(index)
+                                        .setConfigurationEntry(configuration))
+                        .build();
+        BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
+        withChannel(
+                node,
+                channel -> {
+                    RaftServerProtocolServiceGrpc.newStub(channel)
+                            .installSnapshot(into(responses))
+                            .onNext(notification);
+                    assertThat(next(responses)).isInstanceOf(InstallSnapshotReplyProto.class);
+                });
+        return node.log.status().members().size();
     }
 
     @Test
