@@ -104,6 +104,7 @@ public record Variant(
         if (production) {
             options.add("-Xmx2g");
             options.add("-XX:+UseG1GC");
+            options.add("-XX:MaxTenuringThreshold=1");
             if (role == Role.CONTROL_PLANE) {
                 options.add("-XX:TieredStopAtLevel=4");
             }
