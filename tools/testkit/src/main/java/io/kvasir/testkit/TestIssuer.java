@@ -15,11 +15,15 @@ import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// An OpenID Connect issuer on loopback. It signs with the JDK alone, independently of the library
@@ -29,9 +33,13 @@ public final class TestIssuer implements AutoCloseable {
     public static final String KEYS = "/keys";
     public static final String TOKEN = "/token";
 
+    /// The keys of closed issuers, because generating one takes seconds.
+    private static final Queue<KeyPair> UNUSED_KEYS = new ConcurrentLinkedQueue<>();
+
     private final ServerSocket server;
     private final Map<String, String> responses = new ConcurrentHashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<KeyPair> usedKeys = new ArrayList<>();
     private KeyPair key;
     private int keyId;
 
@@ -51,19 +59,24 @@ public final class TestIssuer implements AutoCloseable {
 
     /// Replaces the signing key, and withdraws the old one.
     public void rotate() {
-        try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-            generator.initialize(2048);
-            key = generator.generateKeyPair();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        key = Objects.requireNonNullElseGet(UNUSED_KEYS.poll(), TestIssuer::generateKey);
+        usedKeys.add(key);
         byte[] signed = ((RSAPublicKey) key.getPublic()).getModulus().toByteArray();
         String modulus = encode(Arrays.copyOfRange(signed, 1, signed.length));
         serve(
                 KEYS,
                 "{'keys':[{'kty':'RSA','kid':'%d','e':'AQAB','n':'%s'}]}"
                         .formatted(++keyId, modulus));
+    }
+
+    private static KeyPair generateKey() {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+            generator.initialize(2048);
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /// Returns a token that is valid for ten minutes.
@@ -156,6 +169,8 @@ public final class TestIssuer implements AutoCloseable {
     public void close() {
         try {
             server.close();
+            UNUSED_KEYS.addAll(usedKeys);
+            usedKeys.clear();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
