@@ -19,6 +19,7 @@ import io.kvasir.routing.request.TransactWrite;
 import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.routing.request.UpdateItem;
 import io.kvasir.routing.request.WriteReply;
+import io.kvasir.routing.rpc.BlockingWait;
 import java.util.concurrent.CompletableFuture;
 
 /// The API for item operations. A future completes with its result or a `RequestFailedException`,

@@ -8,26 +8,22 @@ import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.map.MapWatcher;
 import io.kvasir.routing.node.Network;
 import io.kvasir.routing.node.StorageNodes;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
 /// The subset of the routing core that a storage node uses to update global indexes: a watched map
 /// and calls to other nodes.
 public final class FeedRouting implements AutoCloseable {
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("kvasir-feed-timer").factory());
+    private final ScheduledExecutorService timer;
     private final StorageNodes nodes;
     private final ControlPlane controlPlane;
     private final MapWatcher watcher;
     private final FeedCalls calls;
 
-    private FeedRouting(RoutingConfig config) {
-        RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
-        Network network = new RoutingCore.OwnNetwork(timer, config.credentials());
-        nodes = new StorageNodes(network, System::nanoTime);
+    private FeedRouting(RoutingConfig config, Network network) {
+        RandomGenerator random = network.random();
+        timer = network.timer();
+        nodes = new StorageNodes(network, network::nanoTime);
         MapCache cache = new MapCache(RoutingEvents.NONE);
         controlPlane =
                 new ControlPlane(
@@ -43,14 +39,14 @@ public final class FeedRouting implements AutoCloseable {
                                 config.timeouts(),
                                 timer,
                                 RoutingEvents.NONE,
-                                System::nanoTime,
+                                network::nanoTime,
                                 random));
         var unused = cache.watch(nodes::keepOnly);
     }
 
     /// Starts watching the map, which is known once a control plane responds.
-    public static FeedRouting start(RoutingConfig config) {
-        FeedRouting routing = new FeedRouting(config);
+    public static FeedRouting start(RoutingConfig config, Network network) {
+        FeedRouting routing = new FeedRouting(config, network);
         routing.watcher.start();
         return routing;
     }

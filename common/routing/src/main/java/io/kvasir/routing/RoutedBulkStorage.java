@@ -118,7 +118,7 @@ final class RoutedBulkStorage implements BulkStorage {
                 continue;
             }
             Sent sent = inFlight.remove();
-            Part<CutResponse> part = BlockingWait.await(sent.response);
+            Part<CutResponse> part = execution.network().await(sent.response);
             from(part.range().end(), sent.keys.range)
                     .ifPresent(rest -> waiting.add(new Pending(rest, sent.keys.first)));
             Cut cut = Cut.fromWire(part.range(), part.response());
@@ -139,7 +139,7 @@ final class RoutedBulkStorage implements BulkStorage {
         if (pause == RetrySchedule.GIVE_UP || !execution.after(pause, () -> over.complete(true))) {
             throw locked.failure().toException();
         }
-        BlockingWait.await(over);
+        execution.network().await(over);
     }
 
     @Override
@@ -183,7 +183,9 @@ final class RoutedBulkStorage implements BulkStorage {
     }
 
     private <Q, R> Part<R> send(Call<Q, R> call, KeyRange range, Deadline deadline) {
-        return BlockingWait.await(new LeadingPartRun<>(execution, call, range, deadline).run());
+        return execution
+                .network()
+                .await(new LeadingPartRun<>(execution, call, range, deadline).run());
     }
 
     private static Optional<KeyRange> from(@Nullable Bytes start, KeyRange range) {
@@ -215,12 +217,14 @@ final class RoutedBulkStorage implements BulkStorage {
 
     private List<LoadOutcome> load(
             OptionalLong generation, Collection<ItemRecord> records, Deadline deadline) {
-        return BlockingWait.await(
-                LoadRun.run(
-                        execution,
-                        generation,
-                        records.stream().map(RoutedBulkStorage::measured).toList(),
-                        deadline));
+        return execution
+                .network()
+                .await(
+                        LoadRun.run(
+                                execution,
+                                generation,
+                                records.stream().map(RoutedBulkStorage::measured).toList(),
+                                deadline));
     }
 
     /// Nodes store items without parsing them, so a malformed one must be rejected here.

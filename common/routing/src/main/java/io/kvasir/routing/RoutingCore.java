@@ -1,7 +1,6 @@
 package io.kvasir.routing;
 
 import io.grpc.ChannelCredentials;
-import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.ExpressionCache;
@@ -21,15 +20,13 @@ import io.kvasir.routing.map.MapFileWriter;
 import io.kvasir.routing.map.MapWatcher;
 import io.kvasir.routing.node.Network;
 import io.kvasir.routing.node.NodeConnection;
+import io.kvasir.routing.node.OwnNetwork;
 import io.kvasir.routing.node.StorageNodes;
 import io.kvasir.routing.prepare.Preparation;
 import io.kvasir.routing.transaction.run.Transactions;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
@@ -52,7 +49,7 @@ public final class RoutingCore implements AutoCloseable {
 
     private final ScheduledExecutorService timer;
     private @Nullable MapFileWriter mapFileWriter;
-    private final ExecutorService threads;
+    private final Execution execution;
     private final Transactions transactions;
     private final MapCache cache;
     private final StorageNodes nodes;
@@ -66,23 +63,18 @@ public final class RoutingCore implements AutoCloseable {
     private final TableAdmin tables;
     private final TableCatalog catalog;
 
-    private RoutingCore(
-            RoutingConfig config,
-            RoutingEvents events,
-            ScheduledExecutorService timer,
-            Network network,
-            RandomGenerator random) {
-        this.timer = timer;
-        this.threads = network.newVirtualThreads();
+    private RoutingCore(RoutingConfig config, RoutingEvents events, Network network) {
+        RandomGenerator random = network.random();
+        this.timer = network.timer();
         this.cache = new MapCache(events);
-        this.nodes = new StorageNodes(network, System::nanoTime);
+        this.nodes = new StorageNodes(network, network::nanoTime);
         this.controlPlane =
                 new ControlPlane(
                         config.controlPlanes(), network::connect, config.backoff(), timer, random);
         controlPlane.restrictTo(cache);
         this.watcher = new MapWatcher(controlPlane::all, cache, config.backoff(), timer, random);
-        this.catalog = new TableCatalog(cache, controlPlane, System::nanoTime);
-        Execution execution =
+        this.catalog = new TableCatalog(cache, controlPlane, network::nanoTime);
+        this.execution =
                 new Execution(
                         cache,
                         nodes,
@@ -91,11 +83,11 @@ public final class RoutingCore implements AutoCloseable {
                         config.timeouts(),
                         timer,
                         events,
-                        System::nanoTime,
+                        network::nanoTime,
                         random);
-        this.transactions = new Transactions(execution, config.backoff(), threads, random);
+        this.transactions = new Transactions(execution, config.backoff(), random);
         execution.settleLocksWith(transactions);
-        BarrierRounds barriers = new BarrierRounds(execution, System::nanoTime);
+        BarrierRounds barriers = new BarrierRounds(execution);
         ExpressionCache expressions = new ExpressionCache();
         this.data =
                 new RoutedDataPlane(
@@ -121,40 +113,17 @@ public final class RoutingCore implements AutoCloseable {
 
     /// Returns immediately. The core serves once it has a map, from the file or a control plane.
     public static RoutingCore start(RoutingConfig config, RoutingEvents events) {
-        ScheduledExecutorService timer = timer();
-        return start(config, events, timer, new OwnNetwork(timer, config.credentials()));
+        return start(config, events, ownNetwork("kvasir-routing-timer", config.credentials()));
+    }
+
+    /// A network with the default channel configuration, and a timer thread of the given name.
+    public static Network ownNetwork(String threadName, ChannelCredentials credentials) {
+        return new OwnNetwork(threadName, address -> channel(address, credentials).build());
     }
 
     /// Like `start(config, events)`, on the caller's network.
     public static RoutingCore start(RoutingConfig config, RoutingEvents events, Network network) {
-        return start(config, events, timer(), network);
-    }
-
-    private static ScheduledExecutorService timer() {
-        return Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().name("kvasir-routing-timer").factory());
-    }
-
-    record OwnNetwork(ScheduledExecutorService timer, ChannelCredentials credentials)
-            implements Network {
-        @Override
-        public ManagedChannel connect(String address) {
-            return channel(address, credentials).build();
-        }
-
-        @Override
-        public void after(long nanos, Runnable task) {
-            var unused = timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
-        }
-    }
-
-    private static RoutingCore start(
-            RoutingConfig config,
-            RoutingEvents events,
-            ScheduledExecutorService timer,
-            Network network) {
-        RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
-        RoutingCore core = new RoutingCore(config, events, timer, network, random);
+        RoutingCore core = new RoutingCore(config, events, network);
         config.mapFile().map(MapFile::new).ifPresent(core::keep);
         var unused = core.cache.watch(core.nodes::keepOnly);
         core.watcher.start();
@@ -172,6 +141,16 @@ public final class RoutingCore implements AutoCloseable {
     /// regardless of the table's setting.
     public DataPlane dataWithExpired() {
         return dataWithExpired;
+    }
+
+    /// Reads and writes by global key, below the level of tables.
+    public Execution execution() {
+        return execution;
+    }
+
+    /// Transactions by global key.
+    public Transactions transactions() {
+        return transactions;
     }
 
     /// The calls to storage nodes on which streams and caches are built.
@@ -253,7 +232,6 @@ public final class RoutingCore implements AutoCloseable {
         }
         // Scheduled retries still run, so that their requests complete.
         timer.shutdown();
-        threads.shutdownNow();
         nodes.close();
         controlPlane.close();
     }

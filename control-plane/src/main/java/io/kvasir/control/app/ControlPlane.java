@@ -2,31 +2,19 @@ package io.kvasir.control.app;
 
 import io.grpc.BindableService;
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
-import io.kvasir.control.capacity.CapacityShares;
-import io.kvasir.control.capacity.HotKeys;
 import io.kvasir.control.console.Console;
 import io.kvasir.control.console.ConsoleLogin;
 import io.kvasir.control.console.DataAccess;
 import io.kvasir.control.console.Documents;
 import io.kvasir.control.console.HistoryRecorder;
 import io.kvasir.control.console.RouterLinks;
-import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
-import io.kvasir.control.service.ClusterGuard;
-import io.kvasir.control.service.ClusterService;
-import io.kvasir.control.service.HeartbeatService;
 import io.kvasir.control.service.LeaderGate;
 import io.kvasir.control.service.MaintenanceService;
-import io.kvasir.control.service.MapPublisher;
 import io.kvasir.control.service.MemberAddresses;
-import io.kvasir.control.service.OperatorCalls;
 import io.kvasir.control.service.Servers;
-import io.kvasir.control.service.StrongRegions;
-import io.kvasir.control.service.TableSizes;
-import io.kvasir.control.service.TableWaits;
-import io.kvasir.control.service.TablesService;
 import io.kvasir.control.service.TlsReports;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
@@ -50,9 +38,9 @@ import io.kvasir.runtime.lifecycle.CarrierWatchdog;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.rpc.RpcServer;
+import io.kvasir.runtime.time.Timers;
 import io.kvasir.runtime.tls.ServerTls;
 import io.kvasir.runtime.tls.TlsMode;
-import io.micrometer.core.instrument.Counter;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,6 +48,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -168,7 +157,7 @@ public final class ControlPlane implements AutoCloseable {
                 replication,
                 cluster,
                 addresses,
-                new LeaderGate(log, addresses));
+                new LeaderGate(log, addresses, Timers.SYSTEM));
     }
 
     private static void setAddresses(MemberAddresses addresses, List<Peer> peers) {
@@ -210,36 +199,34 @@ public final class ControlPlane implements AutoCloseable {
 
     private static ControlPlane serve(Parts parts, Closing closing) {
         ControlPlaneConfig config = parts.config();
-        CommandLog commands =
-                closing.add(
-                        CommandLog.start(parts.log(), parts.stateMachine()::state, parts.meters()));
-        MapPublisher publisher = MapPublisher.start(parts.cluster(), parts.gate(), parts.meters());
-        TableWaits waits = new TableWaits(parts.stateMachine()::state);
-        listen(parts, publisher, waits);
-        Reconciler reconciler =
-                closing.add(
-                        Reconciler.start(
+        ControlCore core =
+                new ControlCore(
+                        new ControlCore.Server(
+                                parts.log(),
+                                parts.stateMachine(),
                                 parts.cluster(),
-                                config.limits(),
-                                new SecureRandom(),
-                                commands,
-                                InstantSource.system()));
+                                parts.addresses(),
+                                parts.gate(),
+                                InstantSource.system(),
+                                parts.meters()),
+                        config.limits(),
+                        Timers.SYSTEM,
+                        new SecureRandom());
+        closing.add(core.commands);
+        Reconciler reconciler = closing.add(core.reconciler);
         Console console = console(parts, reconciler, closing);
         PeersService peersService = peersService(parts, console);
         Consumer<Roster> polled = roster -> publish(parts, roster);
         Membership membership =
                 new Membership(parts.log(), parts.client(), peersService, parts.cluster(), polled);
-        List<BindableService> services =
-                services(parts, commands, waits, publisher, reconciler, peersService, membership);
+        List<BindableService> services = services(parts, core, peersService, membership);
         RpcServer rpc =
                 closing.add(
                         RpcServer.start(
                                 config.host(),
                                 config.grpcPort(),
                                 services,
-                                List.of(
-                                        new ClusterGuard(parts.stateMachine()::state),
-                                        parts.gate()),
+                                core.interceptors(),
                                 Set.of(),
                                 parts.tls().grpc()));
         if (config.peers().isEmpty()) {
@@ -250,7 +237,7 @@ public final class ControlPlane implements AutoCloseable {
         }
         bindMetrics(parts, reconciler);
         AdminServer admin = admin(parts, console, closing);
-        closing.add(publisher);
+        closing.add(core.publisher);
         closing.add(parts.routers());
         form(parts, peersService, closing);
         closing.add(membership).start();
@@ -315,22 +302,6 @@ public final class ControlPlane implements AutoCloseable {
                         parts.tls().http()));
     }
 
-    private static void listen(Parts parts, MapPublisher publisher, TableWaits waits) {
-        Counter elections = parts.meters().counter("kvasir.raft.elections");
-        parts.stateMachine()
-                .listen(
-                        () -> {
-                            publisher.wake();
-                            waits.changed();
-                        },
-                        leadership -> {
-                            elections.increment(
-                                    leadership.ready() && !parts.cluster().isLeading() ? 1 : 0);
-                            parts.cluster().onLeadership(leadership);
-                            publisher.wake();
-                        });
-    }
-
     private static Console console(Parts parts, Reconciler reconciler, Closing closing) {
         HistoryRecorder heat = closing.add(HistoryRecorder.start(parts.cluster(), HEAT_PERIOD));
         Documents documents =
@@ -353,63 +324,25 @@ public final class ControlPlane implements AutoCloseable {
     }
 
     private static List<BindableService> services(
-            Parts parts,
-            CommandLog commands,
-            TableWaits waits,
-            MapPublisher publisher,
-            Reconciler reconciler,
-            PeersService peersService,
-            Membership membership) {
-        CapacityShares shares = new CapacityShares(parts.config().enforceCapacity());
-        HotKeys hotKeys = new HotKeys();
-        TablesService tables =
-                new TablesService(
-                        commands,
-                        parts.gate(),
-                        parts.stateMachine()::state,
-                        waits,
-                        new TableSizes(parts.cluster()),
-                        new StrongRegions(parts.cluster()),
-                        table -> shares.scaled(table, parts.cluster().nowNanos()),
-                        (table, index) -> hotKeys.list(table, index, parts.cluster().nowNanos()),
-                        () -> parts.routers().below(Level.VECTOR_INDEXES),
-                        InstantSource.system());
-        return List.of(
-                tables,
-                tables.managed(parts.cluster()),
-                new ClusterService(
-                        parts.cluster(),
-                        parts.gate(),
-                        publisher,
-                        parts.addresses(),
-                        parts.tlsReports(),
-                        new OperatorCalls(
-                                parts.cluster(),
-                                parts.gate(),
-                                commands,
-                                reconciler,
-                                InstantSource.system())),
-                new HeartbeatService(
-                        parts.cluster(),
-                        commands,
-                        parts.gate(),
-                        () -> reconciler.lastPlan().underReplicated(),
-                        shares,
-                        hotKeys,
-                        parts.tlsReports(),
-                        parts.servers().heartbeats(),
-                        parts.meters()),
+            Parts parts, ControlCore core, PeersService peersService, Membership membership) {
+        List<BindableService> services =
+                new ArrayList<>(
+                        core.services(
+                                parts.config().enforceCapacity(),
+                                parts.tlsReports(),
+                                parts.servers().heartbeats(),
+                                () -> parts.routers().below(Level.VECTOR_INDEXES)));
+        services.add(
                 new MaintenanceService(
                         parts.cluster(),
                         parts.gate(),
-                        commands,
+                        core.commands,
                         parts.servers(),
                         () -> parts.routers().below(Level.OF_BUILD),
                         membership,
-                        reconciler.limits()),
-                parts.servers().own(),
-                parts.routers(),
-                peersService);
+                        core.reconciler.limits()));
+        services.addAll(List.of(parts.servers().own(), parts.routers(), peersService));
+        return services;
     }
 
     private static void form(Parts parts, PeersService peersService, Closing closing) {

@@ -5,5 +5,5 @@ import io.kvasir.replication.LogPosition;
 
 /// The cluster state at a log position.
 public record Applied(LogPosition position, ClusterState state) {
-    static final Applied NOTHING = new Applied(LogPosition.NONE, ClusterState.EMPTY);
+    public static final Applied NOTHING = new Applied(LogPosition.NONE, ClusterState.EMPTY);
 }

@@ -15,8 +15,11 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog;
+import io.kvasir.runtime.time.Signal;
+import io.kvasir.runtime.time.Timers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -33,6 +36,7 @@ public final class CommandLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CommandLog.class);
     static final int WAITING_MAX = 1024;
     private static final int COMMANDS_PER_ENTRY_MAX = 256;
+    private static final Duration IDLE_MAX = Duration.ofHours(1);
 
     private record Waiting(
             Command command, CompletableFuture<CommandResult> result, Timer.Sample since) {}
@@ -43,22 +47,28 @@ public final class CommandLog implements AutoCloseable {
     private final Supplier<ClusterState> state;
     private final MeterRegistry meters;
     private final BlockingQueue<Waiting> queue = new ArrayBlockingQueue<>(WAITING_MAX);
-    private final Thread thread = Thread.ofVirtual().name("control-commands").unstarted(this::run);
+    private final Timers timers;
+    private final Signal submitted;
+    private final Runnable stop;
     private volatile boolean closed;
 
-    private CommandLog(ReplicatedLog log, Supplier<ClusterState> state, MeterRegistry meters) {
+    /// Starts the writer.
+    ///
+    /// @param state the latest applied state
+    public CommandLog(
+            ReplicatedLog log, Supplier<ClusterState> state, Timers timers, MeterRegistry meters) {
         this.log = log;
         this.state = state;
+        this.timers = timers;
         this.meters = meters;
         meters.gauge("kvasir.control.commands.waiting", queue, BlockingQueue::size);
+        submitted = new Signal(timers);
+        stop = timers.start("control-commands", this::run);
     }
 
-    /// @param state the latest applied state
-    public static CommandLog start(
-            ReplicatedLog log, Supplier<ClusterState> state, MeterRegistry meters) {
-        CommandLog commands = new CommandLog(log, state, meters);
-        commands.thread.start();
-        return commands;
+    /// Submits a command and waits for its outcome.
+    public CommandResult await(Command command) throws InterruptedException {
+        return timers.await(submit(command));
     }
 
     /// Submits a command. The future never fails, and completes immediately on a non-leader.
@@ -71,6 +81,7 @@ public final class CommandLog implements AutoCloseable {
                     new CommandResult.Overloaded(
                             WAITING_MAX + " commands are already queued; retry later"));
         }
+        submitted.raise();
         return result;
     }
 
@@ -78,9 +89,10 @@ public final class CommandLog implements AutoCloseable {
         while (!closed) {
             List<Waiting> batch = new ArrayList<>();
             try {
-                batch.add(queue.take());
-                queue.drainTo(batch, COMMANDS_PER_ENTRY_MAX - 1);
-                process(batch);
+                submitted.await(() -> !queue.isEmpty(), IDLE_MAX);
+                if (queue.drainTo(batch, COMMANDS_PER_ENTRY_MAX) > 0) {
+                    process(batch);
+                }
             } catch (InterruptedException closing) {
                 end(batch, new CommandResult.Unknown("closing"));
                 break;
@@ -155,7 +167,7 @@ public final class CommandLog implements AutoCloseable {
     /// Passes a read barrier before replying to a batch that writes nothing, so that a deposed
     /// leader cannot reply from stale state.
     private void confirm(List<Evaluated> evaluated) throws InterruptedException {
-        switch (Futures.await(log.readBarrier())) {
+        switch (timers.await(log.readBarrier())) {
             case ReadIndexResult.Passed _ -> evaluated.forEach(this::reply);
             case ReadIndexResult.Failed failed ->
                     evaluated.forEach(each ->
@@ -164,7 +176,7 @@ public final class CommandLog implements AutoCloseable {
     }
 
     private void append(List<Evaluated> evaluated, byte[] entry) throws InterruptedException {
-        switch (Futures.await(log.append(entry))) {
+        switch (timers.await(log.append(entry))) {
             case AppendResult.Committed committed -> {
                 switch (committed.outcome()) {
                     case Outcome.Applied _ -> evaluated.forEach(this::reply);
@@ -214,6 +226,6 @@ public final class CommandLog implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.interrupt();
+        stop.run();
     }
 }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -20,17 +21,19 @@ import java.util.function.Consumer;
 /// The state machine of the control plane's Raft group. The state is immutable, so readers need no
 /// lock and a flush can write it while entries keep being applied.
 public final class ControlStateMachine implements StateMachine, AutoCloseable {
-    private final SnapshotFile file;
+    private final SnapshotStore file;
     private final SnapshotSource source;
-    private final ExecutorService writer =
-            Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().daemon().name("control-snapshot").factory());
+    private final Executor writer;
     private volatile Runnable onChange = () -> {};
     private volatile Consumer<Leadership> onLeadership = leadership -> {};
     private volatile Applied applied;
     private volatile LogPosition durable;
 
-    private ControlStateMachine(SnapshotFile file, SnapshotSource source, Applied start) {
+    /// @param writer writes the snapshots one at a time; closed with the state machine
+    public ControlStateMachine(SnapshotStore file, SnapshotSource source, Executor writer)
+            throws IOException {
+        Applied start = file.read();
+        this.writer = writer;
         this.file = file;
         this.source = source;
         this.applied = start;
@@ -42,8 +45,11 @@ public final class ControlStateMachine implements StateMachine, AutoCloseable {
     /// @throws CorruptSnapshotException if the snapshot is corrupt
     public static ControlStateMachine open(Path directory, SnapshotSource source)
             throws IOException {
-        SnapshotFile file = new SnapshotFile(directory);
-        return new ControlStateMachine(file, source, file.read());
+        return new ControlStateMachine(
+                new SnapshotFile(directory),
+                source,
+                Executors.newSingleThreadExecutor(
+                        Thread.ofPlatform().daemon().name("control-snapshot").factory()));
     }
 
     /// Registers listeners, which run on the apply thread after each change and must not block.
@@ -134,6 +140,8 @@ public final class ControlStateMachine implements StateMachine, AutoCloseable {
 
     @Override
     public void close() {
-        writer.close();
+        if (writer instanceof ExecutorService thread) {
+            thread.close();
+        }
     }
 }

@@ -14,7 +14,7 @@ import java.util.Arrays;
 
 /// The file with the latest snapshot: magic, format, term, index, state, and an xxh3_64 checksum
 /// over all of them. It is replaced atomically, so a crash leaves the previous snapshot.
-final class SnapshotFile {
+final class SnapshotFile implements SnapshotStore {
     static final int MAGIC = 0x4B564353;
     private static final int FIRST_FORMAT = 1;
 
@@ -37,7 +37,8 @@ final class SnapshotFile {
     /// this snapshot, so a power loss must not bring back an older one.
     ///
     /// @throws CorruptSnapshotException if the file is corrupt
-    Applied read() throws IOException {
+    @Override
+    public Applied read() throws IOException {
         if (!Files.exists(file)) {
             return Applied.NOTHING;
         }
@@ -54,8 +55,8 @@ final class SnapshotFile {
         }
     }
 
-    /// Durable when this returns.
-    void write(Applied applied) throws IOException {
+    @Override
+    public void write(Applied applied) throws IOException {
         DurableFiles.replace(file, ByteBuffer.wrap(encode(applied)));
     }
 

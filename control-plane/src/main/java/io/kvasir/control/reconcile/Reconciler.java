@@ -14,13 +14,13 @@ import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Reply;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.runtime.time.Timers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,35 +45,29 @@ public final class Reconciler implements AutoCloseable {
     private final RandomGenerator random;
     private final CommandLog commands;
     private final InstantSource clock;
-    private final Thread thread = Thread.ofVirtual().name("control-reconcile").unstarted(this::run);
+    private final Timers timers;
+    private final Runnable stop;
     private volatile Plan lastPlan = Plan.EMPTY;
     private volatile History operations = History.EMPTY;
     private volatile Duration planning = Duration.ZERO;
     private long judgedNanos;
 
-    private Reconciler(
+    /// Starts the loop.
+    public Reconciler(
             LiveCluster cluster,
             PlacementLimits limits,
             RandomGenerator random,
             CommandLog commands,
-            InstantSource clock) {
+            InstantSource clock,
+            Timers timers) {
         this.cluster = cluster;
         this.limits = limits;
         this.random = random;
         this.commands = commands;
         this.clock = clock;
+        this.timers = timers;
         this.judgedNanos = cluster.nowNanos();
-    }
-
-    public static Reconciler start(
-            LiveCluster cluster,
-            PlacementLimits limits,
-            RandomGenerator random,
-            CommandLog commands,
-            InstantSource clock) {
-        Reconciler reconciler = new Reconciler(cluster, limits, random, commands, clock);
-        reconciler.thread.start();
-        return reconciler;
+        this.stop = timers.start("control-reconcile", this::run);
     }
 
     public PlacementLimits limits() {
@@ -97,14 +91,14 @@ public final class Reconciler implements AutoCloseable {
 
     private void run() {
         try {
-            while (!Thread.currentThread().isInterrupted()) {
+            while (true) {
                 planning = Duration.ZERO;
                 if (cluster.isLeading()) {
                     roundOrReport();
                 } else {
                     lastPlan = Plan.EMPTY;
                 }
-                Thread.sleep(isStarting() ? STARTUP_PERIOD : rest(planning));
+                timers.sleep(isStarting() ? STARTUP_PERIOD : rest(planning));
             }
         } catch (InterruptedException closing) {
             LOG.debug("Reconciler stopped");
@@ -195,26 +189,22 @@ public final class Reconciler implements AutoCloseable {
         }
     }
 
-    private static void await(CompletableFuture<CommandResult> result) throws InterruptedException {
-        try {
-            switch (result.get()) {
-                case CommandResult.Replied(Reply.Refused(var failure)) ->
-                        LOG.info("Command rejected: {}", failure.message());
-                case CommandResult.Replied _ -> {}
-                case CommandResult.NotLeader(String reason) ->
-                        LOG.debug("Command rejected: {}", reason);
-                case CommandResult.Overloaded(String reason) ->
-                        LOG.info("Command rejected: {}", reason);
-                case CommandResult.Unknown(String reason) ->
-                        LOG.info("Command outcome unknown: {}", reason);
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("A future that must never fail has failed", e);
+    private void await(CompletableFuture<CommandResult> result) throws InterruptedException {
+        switch (timers.await(result)) {
+            case CommandResult.Replied(Reply.Refused(var failure)) ->
+                    LOG.info("Command rejected: {}", failure.message());
+            case CommandResult.Replied _ -> {}
+            case CommandResult.NotLeader(String reason) ->
+                    LOG.debug("Command rejected: {}", reason);
+            case CommandResult.Overloaded(String reason) ->
+                    LOG.info("Command rejected: {}", reason);
+            case CommandResult.Unknown(String reason) ->
+                    LOG.info("Command outcome unknown: {}", reason);
         }
     }
 
     @Override
     public void close() {
-        thread.interrupt();
+        stop.run();
     }
 }

@@ -12,7 +12,6 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.Errors;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,19 +55,14 @@ final class Calls {
     /// @throws StatusRuntimeException if this member is not the leader
     static Reply run(CommandLog commands, LeaderGate gate, Command command)
             throws InterruptedException {
-        try {
-            return switch (commands.submit(command).get()) {
-                case CommandResult.Replied(Reply.Refused(var failure)) ->
-                        throw failure.toException();
-                case CommandResult.Replied(Reply reply) -> reply;
-                case CommandResult.NotLeader(String reason) -> throw gate.notLeading(reason);
-                case CommandResult.Overloaded(String reason) ->
-                        throw new RequestFailedException(ErrorCode.UNAVAILABLE, reason);
-                case CommandResult.Unknown(String reason) ->
-                        throw new RequestFailedException(ErrorCode.OUTCOME_UNKNOWN, reason);
-            };
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("A command future failed unexpectedly", e);
-        }
+        return switch (commands.await(command)) {
+            case CommandResult.Replied(Reply.Refused(var failure)) -> throw failure.toException();
+            case CommandResult.Replied(Reply reply) -> reply;
+            case CommandResult.NotLeader(String reason) -> throw gate.notLeading(reason);
+            case CommandResult.Overloaded(String reason) ->
+                    throw new RequestFailedException(ErrorCode.UNAVAILABLE, reason);
+            case CommandResult.Unknown(String reason) ->
+                    throw new RequestFailedException(ErrorCode.OUTCOME_UNKNOWN, reason);
+        };
     }
 }

@@ -12,17 +12,19 @@ import io.kvasir.proto.LeaderTrailer;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog;
+import io.kvasir.runtime.time.Timers;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 
 /// A guard that lets only the leader serve calls and redirects callers on other members. As an
 /// interceptor, it adds the voters' addresses to the leader's responses.
 public final class LeaderGate implements ServerInterceptor {
     private final ReplicatedLog log;
     private final MemberAddresses addresses;
+    private final Timers timers;
 
-    public LeaderGate(ReplicatedLog log, MemberAddresses addresses) {
+    public LeaderGate(ReplicatedLog log, MemberAddresses addresses, Timers timers) {
+        this.timers = timers;
         this.log = log;
         this.addresses = addresses;
     }
@@ -71,12 +73,8 @@ public final class LeaderGate implements ServerInterceptor {
     /// @throws StatusRuntimeException if this member is not the leader
     void fence() throws InterruptedException {
         requireLeading();
-        try {
-            if (log.readBarrier().get() instanceof ReadIndexResult.Failed(String reason)) {
-                throw notLeading(reason);
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("A read barrier future failed unexpectedly", e);
+        if (timers.await(log.readBarrier()) instanceof ReadIndexResult.Failed(String reason)) {
+            throw notLeading(reason);
         }
     }
 

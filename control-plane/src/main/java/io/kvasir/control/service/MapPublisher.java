@@ -6,18 +6,21 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.runtime.time.Signal;
+import io.kvasir.runtime.time.Timers;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +43,7 @@ public final class MapPublisher implements AutoCloseable {
     private static final Duration HINTS_PERIOD = Duration.ofMillis(100);
 
     private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration IDLE_MAX = Duration.ofHours(1);
 
     /// The minimum interval for re-encoding the full map when only leaders changed. A delta covers
     /// the rest.
@@ -48,9 +52,11 @@ public final class MapPublisher implements AutoCloseable {
     private static final class Watcher {
         final ServerCallStreamObserver<EncodedUpdate> stream;
         final String voters;
+        final long number;
         @Nullable MapView sent;
 
-        Watcher(ServerCallStreamObserver<EncodedUpdate> stream, String voters) {
+        Watcher(ServerCallStreamObserver<EncodedUpdate> stream, String voters, long number) {
+            this.number = number;
             this.voters = voters;
             this.stream = stream;
         }
@@ -69,20 +75,29 @@ public final class MapPublisher implements AutoCloseable {
 
     private final LiveCluster cluster;
     private final LeaderGate gate;
-    private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
+    private final AtomicLong arrivals = new AtomicLong();
+
+    /// In the order of their arrival.
+    private final Set<Watcher> watchers =
+            new ConcurrentSkipListSet<>(Comparator.comparingLong(watcher -> watcher.number));
+
     private final Queue<Watcher> come = new ConcurrentLinkedQueue<>();
     private final Queue<Watcher> gone = new ConcurrentLinkedQueue<>();
-    private final Semaphore changed = new Semaphore(0);
+    private final AtomicBoolean changed = new AtomicBoolean();
+    private final Timers timers;
+    private final Signal woken;
     private final FullMapScheduler<Watcher> turns;
     private final Counter encodings;
     private final Counter wholeMaps;
     private final Counter steps;
     private final Counter bytes;
-    private final Thread thread = Thread.ofVirtual().name("control-map").unstarted(this::run);
+    private Runnable stop = () -> {};
     private @Nullable FullMap whole;
     private @Nullable MapView view;
 
-    MapPublisher(LiveCluster cluster, LeaderGate gate, MeterRegistry meters) {
+    MapPublisher(LiveCluster cluster, LeaderGate gate, Timers timers, MeterRegistry meters) {
+        this.timers = timers;
+        this.woken = new Signal(timers);
         this.cluster = cluster;
         this.gate = gate;
         this.turns = new FullMapScheduler<>(cluster.nowNanos());
@@ -107,15 +122,17 @@ public final class MapPublisher implements AutoCloseable {
         return Counter.builder(name).description(description).register(meters);
     }
 
-    public static MapPublisher start(LiveCluster cluster, LeaderGate gate, MeterRegistry meters) {
-        MapPublisher publisher = new MapPublisher(cluster, gate, meters);
-        publisher.thread.start();
+    public static MapPublisher start(
+            LiveCluster cluster, LeaderGate gate, Timers timers, MeterRegistry meters) {
+        MapPublisher publisher = new MapPublisher(cluster, gate, timers, meters);
+        publisher.stop = timers.start("control-map", publisher::run);
         return publisher;
     }
 
     /// Signals a state change. Does not block.
     public void wake() {
-        changed.release();
+        changed.set(true);
+        woken.raise();
     }
 
     void add(ServerCallStreamObserver<EncodedUpdate> stream) {
@@ -127,7 +144,7 @@ public final class MapPublisher implements AutoCloseable {
                                     + " partition map watchers already, which is the limit")
                     .asRuntimeException();
         }
-        Watcher watcher = new Watcher(stream, gate.voterAddresses());
+        Watcher watcher = new Watcher(stream, gate.voterAddresses(), arrivals.incrementAndGet());
         stream.setOnReadyHandler(this::wake);
         stream.setOnCancelHandler(() -> {
             watchers.remove(watcher);
@@ -140,15 +157,11 @@ public final class MapPublisher implements AutoCloseable {
 
     private void run() {
         try {
-            while (!Thread.currentThread().isInterrupted()) {
-                if (watchers.isEmpty()) {
-                    changed.acquire();
-                } else {
-                    changed.tryAcquire(HINTS_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
-                }
-                changed.drainPermits();
+            while (true) {
+                woken.await(changed::get, watchers.isEmpty() ? IDLE_MAX : HINTS_PERIOD);
+                changed.set(false);
                 roundOrReport();
-                Thread.sleep(PAUSE);
+                timers.sleep(PAUSE);
             }
         } catch (InterruptedException closing) {
             end(Status.UNAVAILABLE.withDescription("closing").asRuntimeException());
@@ -280,11 +293,6 @@ public final class MapPublisher implements AutoCloseable {
     /// Ends all streams.
     @Override
     public void close() {
-        thread.interrupt();
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        stop.run();
     }
 }

@@ -8,8 +8,10 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import io.kvasir.runtime.time.Signal;
+import io.kvasir.runtime.time.Timers;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -39,14 +41,16 @@ public final class TableWaits {
     static final long TTL_ITEMS_MAX = 10_000;
 
     private final Supplier<ClusterState> state;
+    private final Signal changed;
 
-    public TableWaits(Supplier<ClusterState> state) {
+    public TableWaits(Supplier<ClusterState> state, Timers timers) {
+        this.changed = new Signal(timers);
         this.state = state;
     }
 
     /// Signals a state change.
-    public synchronized void changed() {
-        notifyAll();
+    public void changed() {
+        changed.raise();
     }
 
     /// Waits until the cluster reaches the level. On timeout it returns, and the command then fails
@@ -153,13 +157,7 @@ public final class TableWaits {
                 CallTimeouts.millis(TIMEOUT_MILLIS));
     }
 
-    private synchronized void awaitCondition(BooleanSupplier isSo, long millisMax)
-            throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
-        long left = end - System.nanoTime();
-        while (left > 0 && !isSo.getAsBoolean()) {
-            wait(1 + TimeUnit.NANOSECONDS.toMillis(left));
-            left = end - System.nanoTime();
-        }
+    private void awaitCondition(BooleanSupplier isSo, long millisMax) throws InterruptedException {
+        changed.await(isSo, Duration.ofMillis(millisMax));
     }
 }

@@ -9,6 +9,7 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.TableName;
 import io.kvasir.replication.AppendResult;
+import io.kvasir.runtime.time.Timers;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +33,8 @@ class CommandLogTest {
     void start() throws IOException {
         stateMachine = ControlStateMachine.open(directory, (source, atLeast) -> new byte[0]);
         log = new MemoryLog(stateMachine);
-        commands = CommandLog.start(log, stateMachine::state, new SimpleMeterRegistry());
+        commands =
+                new CommandLog(log, stateMachine::state, Timers.SYSTEM, new SimpleMeterRegistry());
     }
 
     @AfterEach

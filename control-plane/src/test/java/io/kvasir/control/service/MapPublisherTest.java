@@ -18,6 +18,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.runtime.time.Timers;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -71,7 +72,8 @@ class MapPublisherTest {
                                 () -> nowNanos,
                                 () -> Instant.EPOCH,
                                 ZonePolicy.NONE),
-                        new LeaderGate(log, new MemberAddresses()),
+                        new LeaderGate(log, new MemberAddresses(), Timers.SYSTEM),
+                        Timers.SYSTEM,
                         meters);
     }
 

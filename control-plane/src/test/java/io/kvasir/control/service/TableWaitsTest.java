@@ -27,6 +27,7 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.model.table.TtlStatus;
+import io.kvasir.runtime.time.Timers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +72,7 @@ class TableWaitsTest {
     void streamThatIsUnconfirmedAtTheDeadlineIsAnUnknownOutcome() {
         ClusterState state = enablingStream();
         Table table = state.table(NAME).orElseThrow().table();
-        TableWaits waits = new TableWaits(() -> state);
+        TableWaits waits = new TableWaits(() -> state, Timers.SYSTEM);
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
                 var call = Context.current().withDeadlineAfter(20, TimeUnit.MILLISECONDS, timer)) {
             assertThatExceptionOfType(RequestFailedException.class)
@@ -87,7 +88,7 @@ class TableWaitsTest {
         ClusterState deleted =
                 after(enablingStream(), new Command.DeleteTable(NAME, Instant.EPOCH));
         for (ClusterState state : List.of(deleted, at(Level.OF_BUILD))) {
-            assertThat(new TableWaits(() -> state).awaitStream(table).state())
+            assertThat(new TableWaits(() -> state, Timers.SYSTEM).awaitStream(table).state())
                     .isEqualTo(Table.State.DELETING);
         }
     }
@@ -102,7 +103,7 @@ class TableWaitsTest {
     void waitsUntilTimeToLiveIsEnabledOnASmallTable() throws Exception {
         AtomicReference<ClusterState> state = new AtomicReference<>(enablingTimeToLive());
         TableEntry entry = state.get().table(NAME).orElseThrow();
-        TableWaits waits = new TableWaits(state::get);
+        TableWaits waits = new TableWaits(state::get, Timers.SYSTEM);
         FutureTask<Table> call = new FutureTask<>(() -> waits.awaitTimeToLive(entry.table()));
         Thread caller = Thread.ofVirtual().start(call);
         while (!call.isDone() && caller.getState() != Thread.State.TIMED_WAITING) {
@@ -124,7 +125,7 @@ class TableWaitsTest {
                         .orElseThrow()
                         .table()
                         .with(Optional.of(new TableSize(TableWaits.TTL_ITEMS_MAX + 1, 1 << 20)));
-        TableWaits waits = new TableWaits(() -> fail("waited for a state change"));
+        TableWaits waits = new TableWaits(() -> fail("waited for a state change"), Timers.SYSTEM);
         assertThat(waits.awaitTimeToLive(large).expiry()).isEqualTo(TtlStatus.ENABLING);
     }
 
@@ -132,7 +133,7 @@ class TableWaitsTest {
     void unconfirmedTimeToLiveIsReportedAsEnablingAtTheDeadline() throws Exception {
         ClusterState state = enablingTimeToLive();
         Table table = state.table(NAME).orElseThrow().table();
-        TableWaits waits = new TableWaits(() -> state);
+        TableWaits waits = new TableWaits(() -> state, Timers.SYSTEM);
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
                 var call = Context.current().withDeadlineAfter(20, TimeUnit.MILLISECONDS, timer)) {
             assertThat(call.call(() -> waits.awaitTimeToLive(table)).expiry())
@@ -144,7 +145,7 @@ class TableWaitsTest {
     @Test
     void waitsForNewClusterToReachRequiredLevel() throws Exception {
         AtomicReference<ClusterState> state = new AtomicReference<>(at(Level.TABLE_RULES));
-        TableWaits waits = new TableWaits(state::get);
+        TableWaits waits = new TableWaits(state::get, Timers.SYSTEM);
         FutureTask<Boolean> requested =
                 new FutureTask<>(() -> {
                     waits.awaitLevel(Level.INDEXES);

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /// The executor of the reconciler's actions, in sequential rounds on one thread. Long actions run
 /// in the background, one per partition, and the next round observes their results.
-final class ActionExecutor {
+public final class ActionExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(ActionExecutor.class);
 
     /// Creating a replica takes tens of milliseconds, and heartbeats must not be delayed.
@@ -62,7 +62,7 @@ final class ActionExecutor {
     /// @param merging runs merges, which block until they finish
     /// @param finished triggers an immediate heartbeat when an action that the control plane awaits
     ///   has finished
-    ActionExecutor(
+    public ActionExecutor(
             Reconciler reconciler,
             LeadershipTransfers handOvers,
             Replicas replicas,
@@ -86,7 +86,7 @@ final class ActionExecutor {
         this.finished = finished;
     }
 
-    void round(long nowNanos) {
+    public void round(long nowNanos) {
         if (leaving) {
             return;
         }

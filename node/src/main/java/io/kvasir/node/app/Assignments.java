@@ -29,6 +29,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,17 +38,19 @@ import org.slf4j.LoggerFactory;
 /// The latest assignments from the control plane. They are persisted for the node addresses they
 /// contain, so a node that starts without a control plane can find its peers. The node executes no
 /// assignment until it receives a fresh response.
-final class Assignments {
+public final class Assignments {
     private static final Logger LOG = LoggerFactory.getLogger(Assignments.class);
     private static final String FILE = "assignments.pb";
 
-    private final DataDirectory directory;
+    private final NodeRecords directory;
+    private final LongSupplier nanoTime;
     private HeartbeatResponse kept;
     private @Nullable HeartbeatResponse fresh;
     private long freshNanos;
     private volatile Map<NodeId, Node> nodes;
 
-    Assignments(DataDirectory directory) {
+    public Assignments(NodeRecords directory, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.directory = directory;
         this.kept = directory.read(FILE).map(Assignments::parse).orElse(empty());
         this.nodes = nodes(kept);
@@ -80,7 +83,7 @@ final class Assignments {
         }
         boolean changed = !withoutVolatileFields(response).equals(withoutVolatileFields(kept));
         fresh = response;
-        freshNanos = System.nanoTime();
+        freshNanos = nanoTime.getAsLong();
         kept = response;
         if (changed) {
             nodes = nodes(response);
@@ -105,7 +108,7 @@ final class Assignments {
 
     /// The control plane's time in the retained response, in milliseconds; 0 if unknown. After a
     /// restart, this is the last response that changed the assignments.
-    synchronized long keptMs() {
+    public synchronized long keptMs() {
         return kept.getNowMs();
     }
 

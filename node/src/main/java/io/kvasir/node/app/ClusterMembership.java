@@ -11,26 +11,26 @@ import org.slf4j.LoggerFactory;
 
 /// The node's cluster id and cluster feature version, as reported by the control plane and
 /// persisted in the data directory. Confined to the heartbeat thread unless noted otherwise.
-final class ClusterMembership {
+public final class ClusterMembership {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
 
-    private final DataDirectory directory;
+    private final NodeRecords directory;
     private final ClusterIdCheck own;
     private volatile Level level;
     private boolean warned;
 
-    ClusterMembership(DataDirectory directory) {
+    public ClusterMembership(NodeRecords directory) {
         this.directory = directory;
         this.own = new ClusterIdCheck(directory.cluster());
         this.level = directory.level();
     }
 
-    ClusterIdCheck cluster() {
+    public ClusterIdCheck cluster() {
         return own;
     }
 
     /// The cluster feature version. Thread-safe.
-    Level level() {
+    public Level level() {
         return level;
     }
 

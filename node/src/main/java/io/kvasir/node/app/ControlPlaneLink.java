@@ -1,6 +1,5 @@
 package io.kvasir.node.app;
 
-import io.grpc.ChannelCredentials;
 import io.kvasir.model.cluster.HeartbeatLimits;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -8,6 +7,8 @@ import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.routing.ControlPlaneCalls;
+import io.kvasir.routing.node.Network;
+import io.kvasir.routing.rpc.TimeSource;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -16,26 +17,31 @@ import org.slf4j.LoggerFactory;
 
 /// A heartbeat client for the leading control plane. If none responds, the node keeps serving with
 /// its current assignments.
-final class ControlPlaneLink implements AutoCloseable {
+public final class ControlPlaneLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneLink.class);
 
     private final ClockReports clockReports = new ClockReports();
     private final ControlPlaneCalls calls;
     private final InstantSource wallClock;
+    private final TimeSource time;
     private boolean reachable = true;
     private boolean rejected;
 
-    ControlPlaneLink(
-            List<String> controlPlanes, InstantSource wallClock, ChannelCredentials credentials) {
+    public ControlPlaneLink(List<String> controlPlanes, InstantSource wallClock, Network network) {
         this.wallClock = wallClock;
-        calls = new ControlPlaneCalls(controlPlanes, credentials);
+        this.time = network;
+        calls = new ControlPlaneCalls(controlPlanes, network);
+    }
+
+    long nanoTime() {
+        return time.nanoTime();
     }
 
     /// Adds the local wall-clock time to the report and sends it.
     ///
     /// @return empty if no control plane responded, or if it rejected the node
     Optional<HeartbeatResponse> report(HeartbeatRequest.Builder report) {
-        long requestedNanos = System.nanoTime();
+        long requestedNanos = nanoTime();
         HeartbeatRequest request = clockReports.stamp(report, wallClock.millis());
         try {
             HeartbeatResponse response =
@@ -43,7 +49,7 @@ final class ControlPlaneLink implements AutoCloseable {
                             ControlPlaneGrpc.getHeartbeatMethod(),
                             request,
                             HeartbeatLimits.TIMEOUT);
-            clockReports.received(request, System.nanoTime() - requestedNanos);
+            clockReports.received(request, nanoTime() - requestedNanos);
             if (!reachable) {
                 LOG.info("the control plane is reachable again");
             }

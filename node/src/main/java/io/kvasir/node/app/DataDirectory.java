@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The node's data directory, locked while the node runs and marked with its identity. The storage
 /// id is generated when an empty directory is first used and lasts as long as its contents.
-final class DataDirectory implements AutoCloseable {
+final class DataDirectory implements NodeRecords, AutoCloseable {
     private static final String LOCK = "lock";
     private static final String IDENTITY = "identity.properties";
     private static final String NODE = "node";
@@ -160,18 +160,18 @@ final class DataDirectory implements AutoCloseable {
         return new StorageId(identity.getProperty(STORAGE));
     }
 
-    /// The cluster that owns this data; empty if it had no id at the node's last contact.
-    Optional<ClusterId> cluster() {
+    @Override
+    public Optional<ClusterId> cluster() {
         return Optional.ofNullable(identity.getProperty(CLUSTER)).map(ClusterId::parse);
     }
 
-    Level level() {
+    @Override
+    public Level level() {
         return Level.ofWire(Integer.parseInt(identity.getProperty(LEVEL, "0")));
     }
 
-    /// Records the node's cluster and the feature version whose formats it may store. Durable when
-    /// this returns.
-    void join(ClusterId cluster, Level level) {
+    @Override
+    public void join(ClusterId cluster, Level level) {
         identity.setProperty(NAME, identity.getProperty(NAME, identity.getProperty(NODE)));
         // Builds that predate feature versions read the node name here and print it on a mismatch.
         identity.setProperty(NODE, "(start a newer version)");
@@ -213,8 +213,8 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /// Reads a file written by an earlier run.
-    Optional<byte[]> read(String file) {
+    @Override
+    public Optional<byte[]> read(String file) {
         try {
             Path path = root.resolve(file);
             return Files.exists(path) ? Optional.of(Files.readAllBytes(path)) : Optional.empty();
@@ -223,8 +223,8 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /// Replaces a file atomically.
-    void write(String file, byte[] bytes) {
+    @Override
+    public void write(String file, byte[] bytes) {
         try {
             DurableFiles.replace(root.resolve(file), ByteBuffer.wrap(bytes));
         } catch (IOException e) {

@@ -10,13 +10,11 @@ import io.kvasir.node.scrub.Scrubber;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
-import io.kvasir.runtime.http.DiskSpace;
-import io.kvasir.runtime.tls.ServerTls;
 import java.util.function.Consumer;
 
 /// The content of a node's heartbeats. It builds a report from the node's components, and hands the
 /// control plane's response to them.
-final class HeartbeatExchange {
+public final class HeartbeatExchange {
     private final Node node;
     private final Replicas replicas;
     private final IndexFeeder indexes;
@@ -25,13 +23,11 @@ final class HeartbeatExchange {
     private final ClusterClock clusterClock;
     private final ClusterMembership membership;
     private final Assignments assignments;
-    private final DiskSpace disk;
-    private final ServerTls tls;
 
-    /// Adds what the node reports about its process.
+    /// Adds what the node reports about its process and its disk.
     private final Consumer<HeartbeatRequest.Builder> diagnostics;
 
-    HeartbeatExchange(
+    public HeartbeatExchange(
             Node node,
             Replicas replicas,
             IndexFeeder indexes,
@@ -40,8 +36,6 @@ final class HeartbeatExchange {
             ClusterClock clusterClock,
             ClusterMembership membership,
             Assignments assignments,
-            DiskSpace disk,
-            ServerTls tls,
             Consumer<HeartbeatRequest.Builder> diagnostics) {
         this.node = node;
         this.replicas = replicas;
@@ -51,13 +45,11 @@ final class HeartbeatExchange {
         this.clusterClock = clusterClock;
         this.membership = membership;
         this.assignments = assignments;
-        this.disk = disk;
-        this.tls = tls;
         this.diagnostics = diagnostics;
     }
 
-    void reportTo(ControlPlaneLink link) {
-        long sentNanos = System.nanoTime();
+    public void reportTo(ControlPlaneLink link) {
+        long sentNanos = link.nanoTime();
         link.report(report(link.isRejected())).ifPresent(response -> accept(response, sentNanos));
     }
 
@@ -75,11 +67,7 @@ final class HeartbeatExchange {
                         .putAllScrubs(scrubber.reports())
                         .addAllUses(capacity.report())
                         .addAllHotKeys(capacity.reportHotKeys())
-                        .setDiskBytes(disk.totalBytes())
-                        .setDiskFreeBytes(disk.freeBytes())
-                        .setTls(tls.status())
                         .setReplicasRoom(replicas.replicaCapacity());
-        Utilization.CPU.recent().ifPresent(report::setCpuLoad);
         diagnostics.accept(report);
         membership.report(report);
         if (withInventory) {

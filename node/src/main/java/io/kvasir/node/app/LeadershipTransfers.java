@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The executor of leadership transfers, at the pace of a [TransferSchedule].
-final class LeadershipTransfers {
+public final class LeadershipTransfers {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfers.class);
 
     /// This node and two others: most of the cost is in a process's first connections.
@@ -35,7 +35,7 @@ final class LeadershipTransfers {
     private final Runnable nextRound;
 
     /// @param nextRound requests a round immediately
-    LeadershipTransfers(
+    public LeadershipTransfers(
             ReplicaId self,
             Replicas replicas,
             LocalDisk disk,

@@ -43,6 +43,7 @@ import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
 import io.kvasir.replication.ratis.transport.PeerTls;
+import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.http.AdminServer;
@@ -235,7 +236,7 @@ public final class StorageNode implements AutoCloseable {
             diskMonitor = new DiskMonitor(disk, config.data());
             RocksNodeStore rocks =
                     parts.add(RocksNodeStore.open(directory.store(), memory(config, hooks), disk));
-            assignments = new Assignments(directory);
+            assignments = new Assignments(directory, System::nanoTime);
             clusterClock = clusterClock(config, assignments, hooks.wallClock());
             membership = new ClusterMembership(directory);
             // These threads must outlive logs and proposers, which use them to fail writes at
@@ -315,13 +316,16 @@ public final class StorageNode implements AutoCloseable {
                 clusterClock,
                 membership,
                 assignments,
-                disk,
-                tls,
-                report ->
-                        report.setServer(inspection.server())
-                                .setDiskLoad(diskLoad.recent().orElse(0))
-                                .setDelays(delays())
-                                .addAllSlowRequests(slowRequests.recent()));
+                report -> {
+                    report.setServer(inspection.server())
+                            .setTls(tls.status())
+                            .setDiskBytes(disk.totalBytes())
+                            .setDiskFreeBytes(disk.freeBytes())
+                            .setDiskLoad(diskLoad.recent().orElse(0))
+                            .setDelays(delays())
+                            .addAllSlowRequests(slowRequests.recent());
+                    Utilization.CPU.recent().ifPresent(report::setCpuLoad);
+                });
     }
 
     private NodeDelays delays() {
@@ -353,7 +357,9 @@ public final class StorageNode implements AutoCloseable {
         ControlPlaneLink link =
                 parts.add(
                         new ControlPlaneLink(
-                                config.controlPlanes(), hooks.wallClock(), tls.credentials()));
+                                config.controlPlanes(),
+                                hooks.wallClock(),
+                                RoutingCore.ownNetwork("control-plane-timer", tls.credentials())));
         return () -> exchange.reportTo(link);
     }
 
@@ -423,7 +429,12 @@ public final class StorageNode implements AutoCloseable {
     private IndexFeeder indexFeeder(NodeConfig config, Hooks hooks) {
         return new IndexFeeder(
                 replicas,
-                parts.add(new RoutedIndexPartitions(config.controlPlanes(), tls.credentials())),
+                parts.add(
+                        new RoutedIndexPartitions(
+                                config.controlPlanes(),
+                                () ->
+                                        RoutingCore.ownNetwork(
+                                                "kvasir-feed-timer", tls.credentials()))),
                 threads.pool("feed-", FEED_THREADS),
                 System::nanoTime,
                 () -> disk.totalBytes() / CHANGE_LOG_PART,

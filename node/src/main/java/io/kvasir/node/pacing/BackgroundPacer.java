@@ -1,6 +1,6 @@
 package io.kvasir.node.pacing;
 
-import io.kvasir.node.proposer.Timers;
+import io.kvasir.runtime.time.Timers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

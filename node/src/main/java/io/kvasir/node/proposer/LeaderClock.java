@@ -1,5 +1,6 @@
 package io.kvasir.node.proposer;
 
+import io.kvasir.runtime.time.Timers;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

@@ -6,6 +6,7 @@ import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.proposer.Submission.Operation;
 import io.kvasir.node.queue.FairQueue;
 import io.kvasir.node.store.Mutation;
+import io.kvasir.runtime.time.Timers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;

@@ -1,5 +1,6 @@
 package io.kvasir.node.replica;
 
+import io.kvasir.runtime.time.Timers;
 import java.util.concurrent.CompletableFuture;
 
 /// A replica's applied index, with futures that wait for it to advance.
@@ -17,7 +18,7 @@ final class AppliedIndex {
     }
 
     /// @return true once `least` is applied; false on timeout
-    CompletableFuture<Boolean> reaches(long least, long nanosMax) {
-        return waiting.until(() -> index >= least, nanosMax);
+    CompletableFuture<Boolean> reaches(long least, long nanosMax, Timers timers) {
+        return waiting.until(() -> index >= least, nanosMax, timers);
     }
 }

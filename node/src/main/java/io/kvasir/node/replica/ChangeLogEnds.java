@@ -8,6 +8,7 @@ import io.kvasir.node.partition.TableStreams;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
+import io.kvasir.runtime.time.Timers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,11 @@ final class ChangeLogEnds {
     /// Waits for a change to a table after a version. Also ends if the table's streams or the
     /// partition's range change.
     CompletableFuture<Boolean> passes(
-            KeyspaceId table, long version, Supplier<PartitionState> state, long nanosMax) {
+            KeyspaceId table,
+            long version,
+            Supplier<PartitionState> state,
+            long nanosMax,
+            Timers timers) {
         PartitionState before = state.get();
         TableStreams streams = streams(before, table);
         return waiting.until(
@@ -50,7 +55,8 @@ final class ChangeLogEnds {
                             || now.isSealed()
                             || !streams(now, table).equals(streams);
                 },
-                nanosMax);
+                nanosMax,
+                timers);
     }
 
     private static TableStreams streams(PartitionState state, KeyspaceId table) {

@@ -1,22 +1,23 @@
 package io.kvasir.node.replica;
 
+import io.kvasir.runtime.time.Timers;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /// A set of futures that wait for conditions without blocking threads. Signalling is almost free
 /// while there are no waiters.
 final class ConditionWaiters {
-    private record Waiter(BooleanSupplier condition, CompletableFuture<Boolean> notified) {
+    private record Waiter(
+            BooleanSupplier condition, CompletableFuture<Boolean> notified, Timers timers) {
         /// @return whether the waiter is done
         boolean look() {
             if (!condition.getAsBoolean()) {
                 return false;
             }
             // Asynchronous, so that dependent work does not run on the signalling thread.
-            notified.completeAsync(() -> true);
+            timers.completeAsync(notified, true);
             return true;
         }
     }
@@ -31,16 +32,15 @@ final class ConditionWaiters {
     }
 
     /// @return true once the condition holds; false on timeout
-    CompletableFuture<Boolean> until(BooleanSupplier condition, long nanosMax) {
+    CompletableFuture<Boolean> until(BooleanSupplier condition, long nanosMax, Timers timers) {
         if (condition.getAsBoolean() || nanosMax <= 0) {
             return CompletableFuture.completedFuture(condition.getAsBoolean());
         }
-        Waiter waiter = new Waiter(condition, new CompletableFuture<>());
+        Waiter waiter = new Waiter(condition, new CompletableFuture<>(), timers);
         waiters.add(waiter);
         // The condition may have become true before the waiter was registered.
         changed();
-        return waiter.notified()
-                .completeOnTimeout(false, nanosMax, TimeUnit.NANOSECONDS)
+        return timers.completeOnTimeout(waiter.notified(), false, nanosMax)
                 .whenComplete((_, _) -> waiters.remove(waiter));
     }
 }

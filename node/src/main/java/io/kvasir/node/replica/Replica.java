@@ -26,6 +26,7 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
+import io.kvasir.runtime.time.Timers;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -161,6 +162,10 @@ public final class Replica implements LedPartition {
         return proposer;
     }
 
+    public Timers timers() {
+        return proposer.clock().timers();
+    }
+
     /// The last leadership notification; cheaper than querying the log.
     public Leadership leadership() {
         return leadership;
@@ -172,7 +177,7 @@ public final class Replica implements LedPartition {
     /// @return whether this replica leads and may evaluate writes
     public CompletableFuture<Boolean> leads(long nanosMax) {
         return leaderAwaited
-                .until(() -> !isElecting(), nanosMax)
+                .until(() -> !isElecting(), nanosMax, timers())
                 .thenApply(_ -> leadership.ready());
     }
 
@@ -216,7 +221,7 @@ public final class Replica implements LedPartition {
 
     /// @return true once `least` is applied; false on timeout
     public CompletableFuture<Boolean> applies(long least, long nanosMax) {
-        return machine.applied().reaches(least, nanosMax);
+        return machine.applied().reaches(least, nanosMax, timers());
     }
 
     /// Waits until a change to the table with a later version is applied, or until its streams or
@@ -224,7 +229,7 @@ public final class Replica implements LedPartition {
     ///
     /// @return false on timeout
     public CompletableFuture<Boolean> changes(KeyspaceId table, long version, long nanosMax) {
-        return machine.changes().passes(table, version, machine::state, nanosMax);
+        return machine.changes().passes(table, version, machine::state, nanosMax, timers());
     }
 
     /// The recent changes that caches poll.

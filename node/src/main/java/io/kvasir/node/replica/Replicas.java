@@ -382,7 +382,10 @@ public final class Replicas {
     /// @return whether this node holds the replica
     public CompletableFuture<Boolean> holds(PartitionId partition, long nanosMax) {
         return childAwaited
-                .until(() -> running.containsKey(partition) || !isBeingMade(partition), nanosMax)
+                .until(
+                        () -> running.containsKey(partition) || !isBeingMade(partition),
+                        nanosMax,
+                        clock.timers())
                 .thenApply(_ -> running.containsKey(partition));
     }
 

@@ -25,9 +25,7 @@ public final class Seals {
                 SystemCommand.fence((state, nowMs, view) ->
                         Merges.seal(state, request.epoch(), request.seal()));
         try {
-            right.proposer()
-                    .clock()
-                    .timers()
+            right.timers()
                     .await(right.proposer().submit(seal), Duration.ofSeconds(ENTRY_SECONDS_MAX));
         } catch (TimeoutException e) {
             return false;

@@ -232,10 +232,13 @@ final class Access {
         if (staleness <= bound || left <= 0) {
             return CompletableFuture.completedFuture(staleness);
         }
-        return replica.confirm(now)
-                .thenCompose(index -> replica.applies(index, untilNanos - nanos.getAsLong()))
-                .exceptionally(_ -> false)
-                .completeOnTimeout(false, left, TimeUnit.NANOSECONDS)
+        CompletableFuture<Boolean> caughtUp =
+                replica.confirm(now)
+                        .thenCompose(
+                                index -> replica.applies(index, untilNanos - nanos.getAsLong()))
+                        .exceptionally(_ -> false);
+        return replica.timers()
+                .completeOnTimeout(caughtUp, false, left)
                 .thenCompose(applied ->
                         applied
                                 ? staleness(replica, bound, untilNanos)

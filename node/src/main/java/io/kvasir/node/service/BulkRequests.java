@@ -191,7 +191,7 @@ final class BulkRequests {
 
     CompletableFuture<ReadLogResponse> readLog(ReadLogRequest request, Caller caller) {
         long wait = TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getWaitMs()));
-        long untilNanos = System.nanoTime() + Math.min(wait, caller.timeLeftNanos() * 9 / 10);
+        long untilNanos = caller.now() + Math.min(wait, caller.timeLeftNanos() * 9 / 10);
         return leader(request.getRange(), caller)
                 .thenCompose(
                         target -> poll(request, target, request.getAfter(), untilNanos, caller));
@@ -214,7 +214,7 @@ final class BulkRequests {
                                         request.getLocalOnly()))
                 .thenCompose(page -> {
                     covering(target, after);
-                    long left = untilNanos - System.nanoTime();
+                    long left = untilNanos - caller.now();
                     if (left <= 0
                             || page.getRecordsCount() > 0
                             || page.getMore()

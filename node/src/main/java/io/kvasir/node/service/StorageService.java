@@ -85,6 +85,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final Pipelines pipelines;
     private final BackgroundPacer pacer;
     private final LongSupplier nanos;
+    private final Deadline.Ticker ticker;
     private final Supplier<Executor> here;
     private final Supplier<Executor> later;
 
@@ -130,6 +131,13 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.pipelines = new Pipelines(this::serve, unsent);
         this.slow = slow;
         this.nanos = nanos;
+        this.ticker =
+                new Deadline.Ticker() {
+                    @Override
+                    public long nanoTime() {
+                        return nanos.getAsLong();
+                    }
+                };
         this.here = here;
         this.later = later;
     }
@@ -217,7 +225,8 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     }
 
     private void serve(PipelineRequest request, Executor thread, Pipelines.Reply reply) {
-        Deadline deadline = Deadline.after(request.getTimeoutMicros(), TimeUnit.MICROSECONDS);
+        Deadline deadline =
+                Deadline.after(request.getTimeoutMicros(), TimeUnit.MICROSECONDS, ticker);
         Caller caller = new Caller(deadline, thread, nanos);
         reply.onSend(() -> pacer.observe(caller.now() - caller.times().begunNanos));
         switch (request.getRequestCase()) {

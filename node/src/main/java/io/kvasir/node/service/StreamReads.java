@@ -72,7 +72,7 @@ final class StreamReads {
         }
         List<KeyRange> ranges = List.of(GlobalKey.keyspaceRange(table));
         long wait = TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getWaitMs()));
-        long until = System.nanoTime() + Math.min(wait, caller.timeLeftNanos() * 9 / 10);
+        long until = caller.now() + Math.min(wait, caller.timeLeftNanos() * 9 / 10);
         return access.replica(request.getPartition(), ranges, caller)
                 .thenCompose(replica -> changes(request, ranges, replica, until, caller));
     }
@@ -92,7 +92,7 @@ final class StreamReads {
                         tier -> changes(request, ranges, replica, tier))
                 .thenCompose(response -> {
                     access.requireUnchanged(replica, request.getPartition(), ranges);
-                    long left = untilNanos - System.nanoTime();
+                    long left = untilNanos - caller.now();
                     if (left <= 0 || response.getChangesCount() > 0 || isClosed(response)) {
                         return CompletableFuture.completedFuture(response);
                     }

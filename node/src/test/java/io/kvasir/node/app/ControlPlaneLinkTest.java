@@ -8,6 +8,7 @@ import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.rpc.RpcServer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -44,7 +45,7 @@ class ControlPlaneLinkTest {
                         new ControlPlaneLink(
                                 List.of("127.0.0.1:" + control.port()),
                                 InstantSource.system(),
-                                TlsMaterial.PLAIN_TEXT)) {
+                                RoutingCore.ownNetwork("timer", TlsMaterial.PLAIN_TEXT))) {
             await().atMost(TIMEOUT)
                     .until(() ->
                             link.report(HeartbeatRequest.newBuilder()).isPresent()

@@ -10,6 +10,7 @@ import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.tls.TlsConfig;
 import io.kvasir.runtime.trace.TracingConfig;
@@ -56,7 +57,9 @@ class FirstReportIT {
             // A process's first call can take longer than a node waits.
             try (ControlPlaneLink link =
                     new ControlPlaneLink(
-                            List.of(address), InstantSource.system(), TlsMaterial.PLAIN_TEXT)) {
+                            List.of(address),
+                            InstantSource.system(),
+                            RoutingCore.ownNetwork("timer", TlsMaterial.PLAIN_TEXT))) {
                 await().atMost(Duration.ofMinutes(1))
                         .until(() -> link.report(HeartbeatRequest.newBuilder()).isPresent());
             }

@@ -3,7 +3,7 @@ package io.kvasir.node.pacing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
-import io.kvasir.node.proposer.Timers;
+import io.kvasir.runtime.time.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.kvasir.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.runtime.time.Timers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +17,7 @@ class ConditionWaitersTest {
     private final ConditionWaiters waiting = new ConditionWaiters();
 
     private CompletableFuture<Boolean> atLeast(int least, long nanosMax) {
-        return waiting.until(() -> value.get() >= least, nanosMax);
+        return waiting.until(() -> value.get() >= least, nanosMax, Timers.SYSTEM);
     }
 
     @Test

@@ -11,6 +11,8 @@ import io.kvasir.runtime.trace.Trace;
 import io.kvasir.runtime.trace.Tracing;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /// The routing core's network, which runs on the same event loops that serve the router's clients.
 record RoutedNetwork(
@@ -51,5 +53,12 @@ record RoutedNetwork(
     @Override
     public Runnable continued(Runnable task) {
         return tracing.isPresent() ? Trace.continued(task) : task;
+    }
+
+    /// Creates an executor with a virtual thread for each task, which continues its submitter's
+    /// trace.
+    ExecutorService newVirtualThreads() {
+        return Executors.newThreadPerTaskExecutor(
+                task -> Thread.ofVirtual().unstarted(continued(task)));
     }
 }

@@ -1,6 +1,6 @@
 package io.kvasir.chaos.simulation.cluster;
 
-import io.kvasir.node.proposer.Timers;
+import io.kvasir.runtime.time.Timers;
 import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -17,6 +17,7 @@ import io.kvasir.routing.retry.Backoff;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.retry.RetryRules.Idempotency;
 import io.kvasir.routing.rpc.CallResult;
+import io.kvasir.routing.rpc.Deadlines;
 import io.kvasir.routing.rpc.UnaryCall;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -164,8 +165,8 @@ public final class ControlPlane implements AutoCloseable {
             Deadline until =
                     write
                             ? deadline
-                            : deadline.minimum(
-                                    Deadline.after(READ_ATTEMPT_MILLIS, TimeUnit.MILLISECONDS));
+                            : Deadlines.within(
+                                    READ_ATTEMPT_MILLIS, TimeUnit.MILLISECONDS, deadline);
             var unused =
                     UnaryCall.send(
                                     ClusterHeader.attach(learning(at), cluster.getAsLong()),

@@ -13,6 +13,7 @@ import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.routing.map.MapCache;
+import io.kvasir.routing.rpc.Deadlines;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,7 +109,7 @@ public final class TableCatalog {
         if (other != null) {
             return other;
         }
-        Deadline until = deadline.minimum(Deadline.after(LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS));
+        Deadline until = Deadlines.within(LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS, deadline);
         var request = DescribeTableRequest.newBuilder().setTable(name.value()).build();
         var unused =
                 controlPlane

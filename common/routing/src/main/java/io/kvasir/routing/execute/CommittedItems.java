@@ -7,6 +7,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.routing.execute.call.RecentWrites;
+import io.kvasir.routing.rpc.TimeSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,8 +47,10 @@ public final class CommittedItems {
     private final ConcurrentNavigableMap<Change, CompletableFuture<Void>> unresolved =
             new ConcurrentSkipListMap<>();
     private final ScheduledExecutorService timer;
+    private final TimeSource time;
 
-    CommittedItems(ScheduledExecutorService timer) {
+    CommittedItems(ScheduledExecutorService timer, TimeSource time) {
+        this.time = time;
         this.timer = timer;
     }
 
@@ -104,8 +107,9 @@ public final class CommittedItems {
             return NOTHING;
         }
         long most = Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS) / 2);
-        return CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, most, TimeUnit.NANOSECONDS);
+        var all = CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new));
+        return time.completeOnTimeout(all.thenApply(applied -> true), false, most)
+                .thenRun(() -> {});
     }
 
     public boolean isEmpty() {

@@ -60,7 +60,7 @@ public final class Execution {
             LongSupplier nanoTime,
             RandomGenerator random) {
         this.calls = new PartitionCalls(cache, nodes, zone, events, nanoTime, random);
-        this.committed = new CommittedItems(timer);
+        this.committed = new CommittedItems(timer, nodes.network());
         this.network = nodes.network();
         this.backoff = backoff;
         this.timeouts = timeouts;
@@ -111,6 +111,10 @@ public final class Execution {
 
     public PartitionCalls calls() {
         return calls;
+    }
+
+    public Network network() {
+        return network;
     }
 
     public CommittedItems committed() {

@@ -2,12 +2,16 @@ package io.kvasir.routing.node;
 
 import io.grpc.ManagedChannel;
 import io.kvasir.model.batch.BatchScope;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import io.kvasir.routing.rpc.BlockingWait;
+import io.kvasir.routing.rpc.TimeSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
-/// The source of a routing core's connections and timers.
-public interface Network {
+/// The source of a routing core's connections, threads, time and randomness.
+public interface Network extends TimeSource {
     /// @param address `host:port`
     /// @return a channel that the caller must close
     ManagedChannel connect(String address);
@@ -32,6 +36,21 @@ public interface Network {
     /// @throws RejectedExecutionException if the network is closing
     void after(long nanos, Runnable task);
 
+    /// The timer for retries and periodic work. It is requested once, by the network's user, who
+    /// shuts it down.
+    default ScheduledExecutorService timer() {
+        return OwnNetwork.newTimer("kvasir-routing-timer");
+    }
+
+    default RandomGenerator random() {
+        return () -> ThreadLocalRandom.current().nextLong();
+    }
+
+    /// Blocks until the future completes, and unwraps its failure.
+    default <T> T await(CompletableFuture<T> future) {
+        return BlockingWait.await(future);
+    }
+
     /// Whether the calling thread's request is traced. It is then sent without batching, so that
     /// its calls belong to one trace.
     default boolean isTraced() {
@@ -41,12 +60,5 @@ public interface Network {
     /// Returns a task that continues the calling thread's trace, if any, on another thread.
     default Runnable continued(Runnable task) {
         return task;
-    }
-
-    /// Creates an executor with a virtual thread for each task, which continues its submitter's
-    /// trace.
-    default ExecutorService newVirtualThreads() {
-        return Executors.newThreadPerTaskExecutor(
-                task -> Thread.ofVirtual().unstarted(continued(task)));
     }
 }

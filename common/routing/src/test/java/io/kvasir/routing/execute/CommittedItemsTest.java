@@ -9,6 +9,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.LockedKey;
 import io.kvasir.proto.internal.v1.TransactRecord;
+import io.kvasir.routing.rpc.TimeSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -24,7 +25,7 @@ class CommittedItemsTest {
     private static final ByteString SECOND = ByteString.copyFromUtf8("2");
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final CommittedItems committed = new CommittedItems(timer);
+    private final CommittedItems committed = new CommittedItems(timer, TimeSource.SYSTEM);
 
     @AfterEach
     void stop() {

@@ -285,7 +285,7 @@ class RetryLoopTest {
     private CompletableFuture<?> barrier() {
         var barrier =
                 new IndexBarrier("index", FakeCluster.INDEX.keyspace(), KEYS, Optional.empty());
-        return new BarrierRounds(execution, System::nanoTime).pass(barrier, deadline);
+        return new BarrierRounds(execution).pass(barrier, deadline);
     }
 
     private CompletableFuture<?> bulkScan() {

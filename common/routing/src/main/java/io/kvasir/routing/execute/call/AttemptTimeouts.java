@@ -1,6 +1,7 @@
 package io.kvasir.routing.execute.call;
 
 import io.grpc.Deadline;
+import io.kvasir.routing.rpc.Deadlines;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +21,6 @@ public record AttemptTimeouts(Duration keys, Duration range, Duration write) {
 
     public static Deadline of(Duration timeout, int failures, Deadline deadline) {
         long nanos = timeout.toNanos() << Math.min(failures, DOUBLINGS_MAX);
-        return deadline.minimum(Deadline.after(nanos, TimeUnit.NANOSECONDS));
+        return Deadlines.within(nanos, TimeUnit.NANOSECONDS, deadline);
     }
 }

@@ -3,13 +3,12 @@ package io.kvasir.routing.execute.index;
 import io.grpc.Deadline;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.routing.execute.Execution;
+import io.kvasir.routing.rpc.TimeSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A batcher of read barriers for global indexes. Readers that arrive before a round begins share
@@ -27,7 +26,7 @@ public final class BarrierRounds {
 
     private final BiFunction<IndexBarrier, Deadline, CompletableFuture<Void>> runs;
     private final Timer timer;
-    private final LongSupplier nanoTime;
+    private final TimeSource time;
     private final Map<IndexBarrier, RoundQueue> queues = new HashMap<>();
 
     /// A scheduler of delayed tasks.
@@ -54,21 +53,21 @@ public final class BarrierRounds {
         }
     }
 
-    public BarrierRounds(Execution execution, LongSupplier nanoTime) {
+    public BarrierRounds(Execution execution) {
         this(
                 (barrier, deadline) -> new BarrierRun(execution, barrier, deadline).run(),
                 execution::after,
-                nanoTime);
+                execution.network());
     }
 
     /// @param runs executes one round
     BarrierRounds(
             BiFunction<IndexBarrier, Deadline, CompletableFuture<Void>> runs,
             Timer timer,
-            LongSupplier nanoTime) {
+            TimeSource time) {
         this.runs = runs;
         this.timer = timer;
-        this.nanoTime = nanoTime;
+        this.time = time;
     }
 
     /// @return completes once the index reflects all writes made before this call; fails with a
@@ -78,16 +77,16 @@ public final class BarrierRounds {
         long timeoutNanos = left - Math.min(left / READING_ONE_IN, READING_NANOS_MAX);
         Round round = join(barrier, deadline);
         begin(barrier);
-        return round.passed.isDone()
-                ? round.passed
-                : round.passed
-                        .copy()
-                        .orTimeout(Math.max(0, timeoutNanos), TimeUnit.NANOSECONDS)
-                        .exceptionallyCompose(failure ->
-                                CompletableFuture.failedFuture(
-                                        failure instanceof TimeoutException
-                                                ? new RequestFailedException(barrier.behind())
-                                                : failure));
+        if (round.passed.isDone()) {
+            return round.passed;
+        }
+        return time.completeOnTimeout(
+                        round.passed.thenApply(done -> true), false, Math.max(0, timeoutNanos))
+                .thenAccept(passed -> {
+                    if (!passed) {
+                        throw new RequestFailedException(barrier.behind());
+                    }
+                });
     }
 
     private synchronized Round join(IndexBarrier barrier, Deadline deadline) {
@@ -124,7 +123,7 @@ public final class BarrierRounds {
         if (queue == null || queue.next == null) {
             return null;
         }
-        long now = nanoTime.getAsLong();
+        long now = time.nanoTime();
         long early = queue.begunNanos + ROUND_INTERVAL_NANOS - now;
         if (queue.inFlight == ROUNDS_MAX || (queue.inFlight > 0 && early > 0)) {
             if (queue.inFlight < ROUNDS_MAX && !queue.timed) {

@@ -1,20 +1,19 @@
 package io.kvasir.routing.execute.index;
 
-import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.proto.internal.v1.FeedRequest;
 import io.kvasir.proto.internal.v1.FeedResponse;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.call.Attempt;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// A client for the partitions of global indexes, used by the nodes that update them. It makes
 /// single attempts; the caller decides what to send next.
 public final class FeedCalls {
-    private static final long SECONDS_MAX = 3;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final Execution execution;
 
@@ -40,7 +39,7 @@ public final class FeedCalls {
         FeedRequest sent = request.setPartition(execution.calls().ref(partition)).build();
         return execution
                 .calls()
-                .feed(partition, sent, Deadline.after(SECONDS_MAX, TimeUnit.SECONDS))
+                .feed(partition, sent, execution.network().deadline(TIMEOUT))
                 .thenApply(attempt ->
                         switch (attempt) {
                             case Attempt.Responded<FeedResponse> responded ->

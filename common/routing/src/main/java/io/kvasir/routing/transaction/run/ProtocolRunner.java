@@ -56,18 +56,20 @@ final class ProtocolRunner {
                         then(execution.read(read.keys(), deadline), read.following(), deadline);
                 case Protocol.Pause<T> pause ->
                         then(pause(pause.failures(), deadline), pause.following(), deadline);
-                case Protocol.Now<T> now -> run(now.following().apply(System.nanoTime()), deadline);
+                case Protocol.Now<T> now ->
+                        run(now.following().apply(execution.network().nanoTime()), deadline);
                 case Protocol.Background<T> background -> {
                     var unused = inBackground(background.background());
                     yield run(background.following(), deadline);
                 }
                 case Protocol.First<T> first ->
                         then(
-                                inBackground(first.first())
+                                execution
+                                        .network()
                                         .completeOnTimeout(
+                                                inBackground(first.first()),
                                                 false,
-                                                deadline.timeRemaining(TimeUnit.NANOSECONDS),
-                                                TimeUnit.NANOSECONDS),
+                                                deadline.timeRemaining(TimeUnit.NANOSECONDS)),
                                 done -> first.following(),
                                 deadline);
             };
@@ -97,8 +99,8 @@ final class ProtocolRunner {
                 .thenApply(all -> sent.stream().map(CompletableFuture::join).toList());
     }
 
-    private static Deadline cleanUp() {
-        return Deadline.after(CLEAN_UP.toMillis(), TimeUnit.MILLISECONDS);
+    private Deadline cleanUp() {
+        return execution.network().deadline(CLEAN_UP);
     }
 
     /// @return completes with whether there is time left

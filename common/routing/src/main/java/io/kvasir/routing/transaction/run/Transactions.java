@@ -21,13 +21,11 @@ import io.kvasir.routing.transaction.TransactionRecovery;
 import io.kvasir.routing.transaction.TransactionRecovery.Recovery;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -47,13 +45,10 @@ public final class Transactions implements LockSettler {
     private final TransactionSteps steps;
     private final TransactionCoordinator coordinator;
     private final ProtocolRunner runner;
-    private final ExecutorService threads;
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
-    public Transactions(
-            Execution execution, Backoff backoff, ExecutorService threads, RandomGenerator random) {
+    public Transactions(Execution execution, Backoff backoff, RandomGenerator random) {
         this.execution = execution;
-        this.threads = threads;
         this.steps = new TransactionSteps(execution);
         this.coordinator = new TransactionCoordinator(steps::areTogether, random);
         this.runner = new ProtocolRunner(execution, steps, backoff, random);
@@ -76,88 +71,81 @@ public final class Transactions implements LockSettler {
 
     @Override
     public CompletableFuture<Settlement> settle(List<Lock> locks, Deadline deadline) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    Settlement all = Settlement.HIDE_NOTHING;
-                    for (Lock lock : locks) {
-                        Settlement one =
-                                runner.run(
-                                                TransactionRecovery.settle(
-                                                        lock.getTransaction(), key(lock)),
-                                                deadline)
-                                        .join();
-                        if (one == Settlement.NOT_KNOWN) {
-                            return one;
-                        }
-                        all = one == Settlement.CARRIED_OUT ? one : all;
-                    }
-                    return all;
-                },
-                threads);
+        CompletableFuture<Settlement> all =
+                CompletableFuture.completedFuture(Settlement.HIDE_NOTHING);
+        for (Lock lock : locks) {
+            all = all.thenCompose(before -> settle(lock, before, deadline));
+        }
+        return all;
+    }
+
+    /// @param before the result for the locks that precede this one
+    private CompletableFuture<Settlement> settle(Lock lock, Settlement before, Deadline deadline) {
+        return before == Settlement.NOT_KNOWN
+                ? CompletableFuture.completedFuture(before)
+                : runner.run(TransactionRecovery.settle(lock.getTransaction(), key(lock)), deadline)
+                        .thenApply(one -> one == Settlement.HIDE_NOTHING ? before : one);
     }
 
     /// Recovers transactions whose coordinators left locks or records behind. Does constant work if
-    /// there are none.
+    /// there are none, and never blocks.
     public void sweep() {
-        if (sweeping.compareAndSet(false, true)) {
-            threads.execute(() -> {
-                try {
-                    Deadline deadline =
-                            Deadline.after(SWEEP_DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
-                    end(
-                            execution
-                                    .locksOlderThan(
-                                            TransactionRecovery.ABANDONED_AFTER,
-                                            Deadline.after(
-                                                    LISTING_DEADLINE.toMillis(),
-                                                    TimeUnit.MILLISECONDS))
-                                    .join(),
-                            deadline);
-                } catch (RuntimeException e) {
-                    LOG.warn(
-                            "A sweep of transaction locks failed; the next one tries" + " again",
-                            e);
-                } finally {
-                    sweeping.set(false);
-                }
-            });
+        if (!sweeping.compareAndSet(false, true)) {
+            return;
         }
+        Deadline deadline = execution.network().deadline(SWEEP_DEADLINE);
+        var unused =
+                CompletableFuture.completedFuture(execution.network().deadline(LISTING_DEADLINE))
+                        .thenCompose(listing ->
+                                execution.locksOlderThan(
+                                        TransactionRecovery.ABANDONED_AFTER, listing))
+                        .thenCompose(left -> end(left, deadline))
+                        .whenComplete((ended, bug) -> {
+                            sweeping.set(false);
+                            if (bug != null) {
+                                LOG.warn(
+                                        "A sweep of transaction locks failed; the next one tries again",
+                                        bug);
+                            }
+                        });
     }
 
-    /// Recovers each transaction with its own short timeout, so that an unreachable record does not
-    /// delay the others. Locks come first, because they block clients.
-    private void end(List<ListLocksResponse> left, Deadline deadline) {
-        Set<TransactionId> seen = new HashSet<>();
+    /// Recovers one transaction after another, each with its own short timeout, so that an
+    /// unreachable record does not delay the others. Locks come first, because they block clients.
+    private CompletableFuture<Void> end(List<ListLocksResponse> left, Deadline deadline) {
+        Map<TransactionId, Optional<Bytes>> locked = new LinkedHashMap<>();
+        left.stream()
+                .flatMap(of -> of.getLocksList().stream())
+                .forEach(lock -> locked.putIfAbsent(lock.getTransaction(), Optional.of(key(lock))));
+        left.stream()
+                .flatMap(of -> of.getUnfinishedList().stream())
+                .forEach(id -> locked.putIfAbsent(id, Optional.empty()));
         List<Bytes> silent = new ArrayList<>();
-        for (ListLocksResponse of : left) {
-            for (Lock lock : of.getLocksList()) {
-                TransactionId id = lock.getTransaction();
-                if (seen.add(id)
-                        && recover(id, Optional.of(key(lock)), silent, deadline)
-                                == Recovery.RECORD_SILENT) {
-                    silent.add(home(id));
-                }
-            }
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (var each : locked.entrySet()) {
+            all =
+                    all.thenCompose(
+                            before -> recover(each.getKey(), each.getValue(), silent, deadline));
         }
-        for (ListLocksResponse of : left) {
-            for (TransactionId id : of.getUnfinishedList()) {
-                if (seen.add(id)
-                        && recover(id, Optional.empty(), silent, deadline) != Recovery.ENDED) {
-                    silent.add(home(id));
-                }
-            }
-        }
+        return all;
     }
 
     /// @param silent home keys whose partitions are skipped for the rest of this sweep
-    private Recovery recover(
+    private CompletableFuture<Void> recover(
             TransactionId id, Optional<Bytes> locked, List<Bytes> silent, Deadline deadline) {
         if (deadline.isExpired()
                 || silent.stream().anyMatch(other -> steps.areTogether(List.of(other, home(id))))) {
-            return Recovery.PARTLY;
+            return CompletableFuture.completedFuture(null);
         }
-        Deadline own = Deadline.after(RECOVERY_DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
-        return runner.run(TransactionRecovery.recover(id, locked), deadline.minimum(own)).join();
+        Deadline own = deadline.minimum(execution.network().deadline(RECOVERY_DEADLINE));
+        return runner.run(TransactionRecovery.recover(id, locked), own)
+                .thenAccept(recovery -> {
+                    if (locked.isPresent()
+                            ? recovery == Recovery.RECORD_SILENT
+                            : recovery != Recovery.ENDED) {
+                        silent.add(home(id));
+                    }
+                });
     }
 
     private static Bytes home(TransactionId id) {

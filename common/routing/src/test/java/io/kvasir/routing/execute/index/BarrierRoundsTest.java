@@ -7,6 +7,7 @@ import io.grpc.Deadline;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.routing.rpc.TimeSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,12 @@ class BarrierRoundsTest {
                         return run;
                     },
                     (pause, task) -> timed.add(task),
-                    () -> now);
+                    new TimeSource() {
+                        @Override
+                        public long nanoTime() {
+                            return now;
+                        }
+                    });
 
     private CompletableFuture<Void> pass(long seconds) {
         return rounds.pass(BARRIER, Deadline.after(seconds, TimeUnit.SECONDS));

@@ -1,4 +1,4 @@
-package io.kvasir.routing;
+package io.kvasir.routing.rpc;
 
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -7,10 +7,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /// A blocking wait for a future that unwraps its failure.
-final class BlockingWait {
+public final class BlockingWait {
     private BlockingWait() {}
 
-    static <T> T await(CompletableFuture<T> future) {
+    public static <T> T await(CompletableFuture<T> future) {
         try {
             return future.get();
         } catch (ExecutionException e) {
