@@ -36,7 +36,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +137,7 @@ final class CacheRun extends ClusterScenario {
     protected void start() {
         every(Duration.ofSeconds(1), controlPlane::abortMerges);
         for (int i = 0; i < CACHES; i++) {
-            SimulatedCache cache = new SimulatedCache(i, nodes);
+            SimulatedCache cache = new SimulatedCache(i, nodes, controlPlane.staleRouter());
             caches.add(cache);
             repeat(READ_PAUSE_MAX, () -> true, () -> read(cache, pick(targets)));
         }
@@ -171,7 +170,7 @@ final class CacheRun extends ClusterScenario {
     private void compare(SimulatedCache cache, Target target) {
         List<Found> strong = new ArrayList<>();
         long before = simulation.nanoTime();
-        cache.readStrongly(target.range(), new TreeMap<>(), strong::add);
+        cache.readStrongly(target.range(), strong::add);
         await(() -> !strong.isEmpty(), "a strong read did not complete");
         // A write with an unknown outcome may have been applied just before the strong read.
         long read = simulation.nanoTime();

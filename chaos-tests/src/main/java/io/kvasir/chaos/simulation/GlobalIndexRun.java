@@ -3,7 +3,7 @@ package io.kvasir.chaos.simulation;
 import io.kvasir.chaos.simulation.SimulatedIndexPartitions.Pace;
 import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
-import io.kvasir.chaos.simulation.cluster.SimulatedControlPlane;
+import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
@@ -103,7 +103,15 @@ final class GlobalIndexRun extends ClusterScenario {
         super(new SimulatedNodes(new Simulation(seed)), "indexes", SPLITS_MAX);
 
         for (int i = 0; i < PROBERS; i++) {
-            probers.add(new IndexProber(this, nodes, i, strong, missed::addAll, misranked::addAll));
+            probers.add(
+                    new IndexProber(
+                            this,
+                            nodes,
+                            controlPlane.staleRouter(),
+                            i,
+                            strong,
+                            missed::addAll,
+                            misranked::addAll));
         }
     }
 
@@ -325,7 +333,7 @@ final class GlobalIndexRun extends ClusterScenario {
                             .filter(each -> each.version() >= rules.version())
                             .isPresent();
             if (!known && leader.state().range().overlaps(GlobalKey.keyspaceRange(TABLE))) {
-                SimulatedControlPlane.proposeRules(leader, TABLE, rules);
+                ScriptedControlPlane.proposeRules(leader, TABLE, rules);
             }
         }
     }

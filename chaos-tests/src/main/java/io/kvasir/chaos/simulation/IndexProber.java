@@ -1,16 +1,14 @@
 package io.kvasir.chaos.simulation;
 
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
-import io.kvasir.model.Bytes;
+import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
-import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.partition.command.WriteOutcome;
-import io.kvasir.proto.ItemCodec;
-import io.kvasir.proto.internal.v1.RangeRead;
-import io.kvasir.proto.internal.v1.ReadResponse;
+import io.kvasir.routing.execute.index.BarrierRounds;
+import io.kvasir.routing.execute.index.IndexBarrier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +17,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /// A client that writes its own items and reads an index with strong consistency after each write.
 /// The index must show the current state of all these items. An item whose write has an unknown
@@ -28,7 +25,6 @@ final class IndexProber {
     private static final Duration PAUSE_MAX = Duration.ofMillis(30);
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final int ITEMS = 6;
-    private static final int PAGE_MAX = 30;
 
     private final GlobalIndexRun run;
     private final SimulatedNodes nodes;
@@ -37,7 +33,8 @@ final class IndexProber {
     private final Consumer<List<String>> wrong;
     private final Consumer<List<String>> misranked;
     private final RandomGenerator random;
-    private final LaggingRouter router;
+    private final SimulatedRouter router;
+    private final BarrierRounds barriers;
 
     /// The items known to be written, by name; empty means deleted.
     private final Map<String, Optional<Item>> written = new TreeMap<>();
@@ -52,6 +49,7 @@ final class IndexProber {
     IndexProber(
             GlobalIndexRun run,
             SimulatedNodes nodes,
+            SimulatedRouter router,
             int id,
             boolean strong,
             Consumer<List<String>> wrong,
@@ -63,7 +61,8 @@ final class IndexProber {
         this.wrong = wrong;
         this.misranked = misranked;
         this.random = nodes.simulation.random("index prober " + id);
-        this.router = new LaggingRouter(nodes, random);
+        this.router = router;
+        this.barriers = new BarrierRounds(router.core.execution());
     }
 
     int readings() {
@@ -124,19 +123,26 @@ final class IndexProber {
         Index index = readable.get(random.nextInt(readable.size()));
         Runnable reading =
                 index.isVector()
-                        ? new VectorProbe(
-                                        index, written, router, random, this::searched, this::start)
-                                ::step
-                        : new Reading(index)::step;
+                        ? () ->
+                                new VectorProbe(index, written, random)
+                                        .search(router, this::searched, this::start)
+                        : () ->
+                                router.read(
+                                        SimulatedRouter.Read.strong(
+                                                GlobalKey.keyspaceRange(index.keyspace())),
+                                        found -> judge(index, found.items()),
+                                        this::start);
         if (strong) {
-            new LaggingReadIndex(
-                            nodes,
-                            router,
-                            GlobalKey.keyspaceRange(GlobalIndexRun.TABLE),
+            IndexBarrier barrier =
+                    new IndexBarrier(
+                            index.name(),
                             index.keyspace(),
-                            reading,
-                            this::start)
-                    .next();
+                            GlobalKey.keyspaceRange(GlobalIndexRun.TABLE),
+                            Optional.empty());
+            router.call(
+                    deadline -> barriers.pass(barrier, deadline).thenApply(_ -> true),
+                    _ -> reading.run(),
+                    this::start);
         } else {
             reading.run();
         }
@@ -148,73 +154,25 @@ final class IndexProber {
         start();
     }
 
-    /// One read of a whole index.
-    private final class Reading {
-        private final Index index;
-        private final Map<String, List<Item>> found = new TreeMap<>();
-        private @Nullable KeyRange rest;
-
-        Reading(Index index) {
-            this.index = index;
-            this.rest = GlobalKey.keyspaceRange(index.keyspace());
-        }
-
-        void step() {
-            KeyRange range = rest;
-            if (range == null) {
-                judge();
-            } else {
-                router.read(range, false, true, this::read, this::take, IndexProber.this::start);
+    private void judge(Index index, List<Item> found) {
+        readings++;
+        List<String> differences = new ArrayList<>();
+        written.forEach((key, item) -> {
+            List<Item> expected = run.shown(index, key, item);
+            List<Item> shown =
+                    found.stream()
+                            .filter(each -> AttributeValue.of(key).equals(each.get("k")))
+                            .toList();
+            if (!shown.equals(expected)) {
+                differences.add(
+                        "%s shows %s of %s and not %s"
+                                .formatted(index.name(), shown, key, expected));
             }
+        });
+        nodes.simulation.trace(name + "read " + found);
+        if (!differences.isEmpty()) {
+            wrong.accept(differences);
         }
-
-        private RangeRead.Builder read(KeyRange part) {
-            RangeRead.Builder read =
-                    RangeRead.newBuilder()
-                            .setStart(ItemCodec.toWire(part.start()))
-                            .setLimit(1 + random.nextInt(PAGE_MAX));
-            return part.end() == null ? read : read.setEnd(ItemCodec.toWire(part.end()));
-        }
-
-        private void take(KeyRange part, ReadResponse response) {
-            response.getItemsList()
-                    .forEach(stored -> {
-                        Item item = ItemCodec.fromBytes(stored.getItem());
-                        if (item.get("k") instanceof AttributeValue.StringValue(String key)) {
-                            found.computeIfAbsent(key, _ -> new ArrayList<>()).add(item);
-                        }
-                    });
-            Bytes last =
-                    response.getLastKey().isEmpty()
-                            ? part.end()
-                            : ItemCodec.fromWire(response.getLastKey()).successor();
-            Bytes end = GlobalKey.keyspaceRange(index.keyspace()).end();
-            rest = last == null || last.equals(end) ? null : new KeyRange(last, end);
-            step();
-        }
-
-        private void judge() {
-            readings++;
-            List<String> differences = new ArrayList<>();
-            written.forEach((key, item) -> {
-                List<Item> expected = run.shown(index, key, item);
-                List<Item> shown = found.getOrDefault(key, List.of());
-                if (!shown.equals(expected)) {
-                    differences.add(
-                            index.name()
-                                    + " shows "
-                                    + shown
-                                    + " of "
-                                    + key
-                                    + " and not "
-                                    + expected);
-                }
-            });
-            nodes.simulation.trace(name + "read " + found);
-            if (!differences.isEmpty()) {
-                wrong.accept(differences);
-            }
-            start();
-        }
+        start();
     }
 }

@@ -3,6 +3,7 @@ package io.kvasir.chaos.simulation;
 import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
+import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -21,6 +22,8 @@ import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.replication.ReadIndexResult;
+import io.kvasir.routing.execute.page.LocalIndexRange;
+import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
@@ -40,7 +43,7 @@ final class LocalIndexRun extends ClusterScenario {
     private static final Bytes PREFIX = GlobalKey.itemCollection(KEYSPACE, Bytes.utf8("artist"));
     private static final String ATTRIBUTE = "year";
 
-    static final Index INDEX =
+    private static final Index INDEX =
             new Index(
                     "by-year",
                     Index.Scope.LOCAL,
@@ -53,13 +56,15 @@ final class LocalIndexRun extends ClusterScenario {
                     Index.State.ACTIVE);
 
     /// All keys of the collection, and all pointers of its index.
-    static final KeyRange COLLECTION = KeyRange.ofPrefix(PREFIX);
+    private static final KeyRange COLLECTION = KeyRange.ofPrefix(PREFIX);
 
-    static final KeyRange POINTERS = KeyRange.ofPrefix(LocalIndexKeys.prefix(INDEX, PREFIX));
+    private static final KeyRange POINTERS =
+            KeyRange.ofPrefix(LocalIndexKeys.prefix(INDEX, PREFIX));
 
     private static final Duration SWEEPS = Duration.ofSeconds(1);
     private static final int SWEEPS_ONE_IN = 8;
     private static final Duration PAUSE_MAX = Duration.ofMillis(10);
+    private static final Duration READ_PAUSE_MAX = Duration.ofMillis(60);
     private static final int KEYS = 80;
     private static final int YEARS = 12;
     private static final int READERS = 2;
@@ -78,7 +83,7 @@ final class LocalIndexRun extends ClusterScenario {
     private boolean writing;
 
     /// The expected result of reads in the current phase; null while items are being written.
-    private @Nullable List<String> expected;
+    private @Nullable List<Item> expected;
 
     private long expectedSince;
 
@@ -115,7 +120,7 @@ final class LocalIndexRun extends ClusterScenario {
         every(SWEEPS, this::sweep);
         every(SWEEPS, controlPlane::abortMerges);
         for (int i = 0; i < READERS; i++) {
-            new IndexReader(i, nodes, () -> expected != null, this::compare).start();
+            readSoon(controlPlane.staleRouter());
         }
     }
 
@@ -178,14 +183,16 @@ final class LocalIndexRun extends ClusterScenario {
     /// Some items are deleted, and some are not in the index.
     private WriteCommand command(Bytes key) {
         int year = random.nextInt(YEARS + 2);
-        Item item = Item.of("other", AttributeValue.of(random.nextInt(YEARS)));
+        Item item =
+                Item.of("other", AttributeValue.of(random.nextInt(YEARS)))
+                        .with("song", AttributeValue.of(GlobalKey.sortKeyOf(key).toString()));
         Item written = year >= YEARS ? item : item.with(ATTRIBUTE, AttributeValue.of(year));
         Change change = random.nextInt(5) == 0 ? new Change.Delete() : put(written);
         return plainWrite(key, change);
     }
 
     /// The expected index contents: the items, once every write has either completed or never will.
-    private List<String> items() {
+    private List<Item> items() {
         awaitAllKeysServed();
         List<Replica> serving = controlPlane.serving();
         int[] passed = {0};
@@ -195,30 +202,48 @@ final class LocalIndexRun extends ClusterScenario {
                     barrier -> passed[0] += barrier instanceof ReadIndexResult.Passed ? 1 : 0);
         }
         await(() -> passed[0] == serving.size(), "a leader does not respond");
-        TreeMap<Bytes, String> ordered = new TreeMap<>();
+        TreeMap<Bytes, Item> ordered = new TreeMap<>();
         storedItems(COLLECTION)
                 .forEach((key, stored) -> {
                     Item item = attributes(stored);
                     LocalIndexKeys.pointer(INDEX, item.get(ATTRIBUTE), key)
-                            .ifPresent(pointer -> ordered.put(pointer, text(key, item)));
+                            .ifPresent(pointer -> ordered.put(pointer, item));
                 });
         return List.copyOf(ordered.values());
     }
 
-    static String text(Bytes key, Item item) {
-        return new String(GlobalKey.sortKeyOf(key).array(), java.nio.charset.StandardCharsets.UTF_8)
-                + item.attributes();
+    private void readSoon(SimulatedRouter router) {
+        simulation.scheduleNanos(random.nextLong(READ_PAUSE_MAX.toNanos()), () -> read(router));
     }
 
-    private void compare(IndexReader.Reading reading) {
-        List<String> right = expected;
-        if (right == null || reading.invokedNanos() < expectedSince) {
+    /// Reads the whole collection by the index, unless items are being written.
+    private void read(SimulatedRouter router) {
+        if (expected == null) {
+            readSoon(router);
+            return;
+        }
+        long invoked = simulation.nanoTime();
+        boolean backward = random.nextBoolean();
+        var index = new LocalIndexRange(INDEX.number(), POINTERS, List.of(), false);
+        router.read(
+                new SimulatedRouter.Read(
+                        COLLECTION, backward, ReadOptions.STRONG, Optional.of(index)),
+                found -> {
+                    compare(invoked, backward ? found.items().reversed() : found.items());
+                    readSoon(router);
+                },
+                () -> readSoon(router));
+    }
+
+    private void compare(long invokedNanos, List<Item> found) {
+        List<Item> right = expected;
+        if (right == null || invokedNanos < expectedSince) {
             return;
         }
         readings++;
-        if (!reading.found().equals(right) && wrong.isEmpty()) {
+        if (!found.equals(right) && wrong.isEmpty()) {
             wrong.add("expected " + right);
-            wrong.add("found " + reading.found());
+            wrong.add("found " + found);
         }
     }
 }

@@ -68,7 +68,7 @@ final class PageRun extends ClusterScenario {
     @Override
     protected void start() {
         for (int i = 0; i < READERS; i++) {
-            readers.add(new PageReader(i, nodes, readings::add));
+            readers.add(new PageReader(i, nodes, controlPlane.staleRouter(), readings::add));
         }
         for (int i = 0; i < WRITERS; i++) {
             nextInsert();

@@ -1,7 +1,6 @@
 package io.kvasir.chaos.simulation;
 
 import io.grpc.Deadline;
-import io.kvasir.chaos.simulation.cluster.RouterNetwork;
 import io.kvasir.chaos.simulation.cluster.SimulatedBulkStorage;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.LoadCommand;
@@ -12,17 +11,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// The bulk access to a simulated region. Calls are not retried.
+/// The bulk access to a simulated region.
 final class RegionStorage extends SimulatedBulkStorage {
+    /// Short, so that most faults reach the jobs.
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
+
     private final SimulatedRegion region;
     private final SimulatedRegions world;
 
     RegionStorage(SimulatedRegion region, SimulatedRegions world) {
-        super(
-                world.simulation,
-                region.controlPlane,
-                new RouterNetwork(region.nodes),
-                Duration.ZERO);
+        super(region.controlPlane, TIMEOUT);
         this.region = region;
         this.world = world;
     }

@@ -2,7 +2,7 @@ package io.kvasir.chaos.simulation;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.chaos.simulation.cluster.ClusterScenario;
-import io.kvasir.chaos.simulation.cluster.SimulatedControlPlane;
+import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.jobs.region.GlobalTables;
 import io.kvasir.jobs.region.ReplicaTables;
@@ -58,7 +58,7 @@ final class SimulatedRegion implements ReplicaTables {
 
     final String name;
     final SimulatedNodes nodes;
-    final SimulatedControlPlane controlPlane;
+    final ScriptedControlPlane controlPlane;
     final SimulatedRouters routers;
 
     private final SimulatedRegions world;
@@ -85,7 +85,7 @@ final class SimulatedRegion implements ReplicaTables {
         this.name = name;
         this.world = world;
 
-        this.controlPlane = new SimulatedControlPlane(nodes, SPLITS_MAX);
+        this.controlPlane = new ScriptedControlPlane(nodes, SPLITS_MAX);
         this.routers = new SimulatedRouters(this, world);
     }
 
@@ -254,7 +254,7 @@ final class SimulatedRegion implements ReplicaTables {
                     .isEmpty()) {
                 isApplied = false;
                 if (!world.faultOneIn(4)) {
-                    SimulatedControlPlane.proposeRules(leader, keyspace, rules);
+                    ScriptedControlPlane.proposeRules(leader, keyspace, rules);
                 }
             }
             long due = LogTrims.due(leader.state(), leader.store(), keyspace, now().toEpochMilli());

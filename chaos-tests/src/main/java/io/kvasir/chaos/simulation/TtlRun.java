@@ -2,7 +2,7 @@ package io.kvasir.chaos.simulation;
 
 import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
-import io.kvasir.chaos.simulation.cluster.SimulatedControlPlane;
+import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
@@ -162,7 +162,7 @@ final class TtlRun extends ClusterScenario {
         for (Replica leader : nodes.leaders()) {
             TABLES.stream()
                     .filter(table -> leader.state().tables().rules(table).isEmpty())
-                    .forEach(table -> SimulatedControlPlane.proposeRules(leader, table, rules));
+                    .forEach(table -> ScriptedControlPlane.proposeRules(leader, table, rules));
         }
     }
 

@@ -1,11 +1,11 @@
 package io.kvasir.chaos.simulation;
 
+import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
 import io.kvasir.model.Limits;
 import io.kvasir.model.capacity.ReadMode;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
-import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.vector.DistanceFunction;
 import io.kvasir.model.vector.PackedVector;
@@ -15,6 +15,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.VectorCodec;
 import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.VectorSearch;
+import io.kvasir.routing.execute.page.RangeReads;
 import io.kvasir.routing.execute.page.RangeScan;
 import io.kvasir.routing.execute.page.SearchSlices;
 import io.kvasir.routing.request.ReadOptions;
@@ -26,53 +27,41 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// One search of a vector index in small slices, with the routers' own merging. Its condition
-/// selects the items of one [IndexProber], whose states are known.
+/// One search of a vector index in small slices. Its condition selects the items of one
+/// [IndexProber], whose states are known.
 final class VectorProbe {
     static final VectorDefinition DEFINITION =
             new VectorDefinition("e", 3, DistanceFunction.EUCLIDEAN, List.of());
     private static final int TOP_MAX = 5;
     private static final int SLICE_MAX = 30;
 
-    private final LaggingRouter router;
-    private final Consumer<List<String>> done;
-    private final Runnable givenUp;
     private final List<Item> items;
     private final float[] query;
     private final int topK;
-    private final SearchSlices slices;
+    private final RangeScan scan;
+    private final VectorSearch search;
 
     /// @param known the items by name; empty means deleted
-    /// @param done receives the differences from the reference
-    VectorProbe(
-            Index index,
-            Map<String, Optional<Item>> known,
-            LaggingRouter router,
-            RandomGenerator random,
-            Consumer<List<String>> done,
-            Runnable givenUp) {
-        this.router = router;
-        this.done = done;
-        this.givenUp = givenUp;
+    VectorProbe(Index index, Map<String, Optional<Item>> known, RandomGenerator random) {
         this.items = known.values().stream().flatMap(Optional::stream).toList();
         this.query = vector(random, DEFINITION.dimensions());
         this.topK = 1 + random.nextInt(TOP_MAX);
-        this.slices =
-                new SearchSlices(
-                        new RangeScan(
-                                GlobalKey.keyspaceRange(index.keyspace()),
-                                false,
-                                1 + random.nextInt(SLICE_MAX),
-                                Limits.PAGE_BYTES_MAX,
-                                Optional.of(anyOf(known.keySet())),
-                                Optional.empty(),
-                                false,
-                                ReadOptions.STRONG),
-                        VectorSearch.newBuilder()
-                                .setVector(ItemCodec.toWire(PackedVector.of(query).bytes()))
-                                .setDistance(VectorCodec.toWire(DEFINITION.distance()))
-                                .setTopK(topK)
-                                .build());
+        this.scan =
+                new RangeScan(
+                        GlobalKey.keyspaceRange(index.keyspace()),
+                        false,
+                        1 + random.nextInt(SLICE_MAX),
+                        Limits.PAGE_BYTES_MAX,
+                        Optional.of(anyOf(known.keySet())),
+                        Optional.empty(),
+                        false,
+                        ReadOptions.STRONG);
+        this.search =
+                VectorSearch.newBuilder()
+                        .setVector(ItemCodec.toWire(PackedVector.of(query).bytes()))
+                        .setDistance(VectorCodec.toWire(DEFINITION.distance()))
+                        .setTopK(topK)
+                        .build();
     }
 
     private static Expression anyOf(Set<String> names) {
@@ -111,26 +100,15 @@ final class VectorProbe {
                 .with(DEFINITION.attribute(), AttributeValue.ofVector(entry.vector().components()));
     }
 
-    void step() {
-        if (!slices.hasNext()) {
-            done.accept(differences());
-            return;
-        }
-        KeyRange range =
-                slices.next(key -> Optional.of(router.first(new KeyRange(key, null), false)));
-        router.read(
-                range,
-                false,
-                true,
-                slices::request,
-                (part, response) -> {
-                    slices.take(range, part, response);
-                    step();
-                },
-                givenUp);
+    /// @param done receives the differences from the reference
+    void search(SimulatedRouter router, Consumer<List<String>> done, Runnable failed) {
+        router.call(
+                deadline -> new RangeReads(router.core.execution()).search(scan, search, deadline),
+                slices -> done.accept(differences(slices)),
+                failed);
     }
 
-    private List<String> differences() {
+    private List<String> differences(SearchSlices slices) {
         List<ReferenceSearch.Match> found =
                 slices.reply(ReadMode.STRONG).matches().stream()
                         .map(match -> new ReferenceSearch.Match(match.item().item(), match.score()))

@@ -34,6 +34,8 @@ public enum World {
     REGIONS(seed -> new RegionRun(seed).run()),
     /// Coordinators and recoveries of transactions, any of which may die.
     TRANSACTIONS(seed -> TransactionRun.of(seed).run()),
+    /// Real routers, control planes and nodes, which start empty and in any order.
+    CLUSTER(seed -> new ClusterRun(seed).run()),
     /// Restores of random moments, with transactions, dying workers and a failing object store.
     BACKUPS(seed -> new BackupRun(seed).run());
 

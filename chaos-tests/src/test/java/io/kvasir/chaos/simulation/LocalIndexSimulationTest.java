@@ -19,7 +19,7 @@ class LocalIndexSimulationTest {
     /// With this seed, a crash keeps a merge's first entry and loses the writes after it.
     @Test
     void crashAtMergeStartLeavesNoStalePointersOfNeighbour() {
-        assertThat(new LocalIndexRun(new Seed(590)).run().failures()).isEmpty();
+        assertThat(new LocalIndexRun(new Seed(110)).run().failures()).isEmpty();
     }
 
     @Test

@@ -55,7 +55,10 @@ public enum Safeguard {
     /// A new replica becomes active only if one of its sources had all items.
     JOIN_SOURCE,
     /// A replica leaves only after its writes have reached every region that may keep the table.
-    LEAVE_DRAIN;
+    LEAVE_DRAIN,
+    /// A table's rules are settled only once partitions exist, and rules that none has are
+    /// repaired.
+    RULES_DELIVERY;
 
     private static final String PROPERTY = "kvasir.unsafe.";
 

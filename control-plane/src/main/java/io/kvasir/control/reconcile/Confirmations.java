@@ -9,6 +9,7 @@ import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.SplitEntry;
 import io.kvasir.control.state.TableEntry;
+import io.kvasir.model.Safeguard;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
@@ -192,7 +193,7 @@ final class Confirmations {
                 return false;
             }
         }
-        return !snapshot.state().partitions().isEmpty();
+        return !snapshot.state().partitions().isEmpty() || Safeguard.RULES_DELIVERY.isOff();
     }
 
     private static boolean isDropped(ClusterSnapshot snapshot, KeyspaceId keyspace) {

@@ -5,6 +5,7 @@ import io.kvasir.control.health.RulesReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.Command.RepairRules;
 import io.kvasir.control.state.TableEntry;
+import io.kvasir.model.Safeguard;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
@@ -27,7 +28,7 @@ final class LostRules {
     }
 
     static List<RepairRules> repairs(ClusterSnapshot snapshot, Instant now) {
-        if (!snapshot.state().level().has(Level.RULES_REPAIR)) {
+        if (!snapshot.state().level().has(Level.RULES_REPAIR) || Safeguard.RULES_DELIVERY.isOff()) {
             return List.of();
         }
         return snapshot.state().tables().values().stream()

@@ -33,15 +33,15 @@ public abstract class ClusterScenario extends Scenario {
     protected static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     protected final SimulatedNodes nodes;
-    protected final SimulatedControlPlane controlPlane;
+    protected final ScriptedControlPlane controlPlane;
 
     protected ClusterScenario(SimulatedNodes nodes, String name, int splitsMax) {
         super(nodes.simulation, name);
         this.nodes = nodes;
-        this.controlPlane = new SimulatedControlPlane(nodes, splitsMax);
+        this.controlPlane = new ScriptedControlPlane(nodes, splitsMax);
     }
 
-    public final SimulatedControlPlane controlPlane() {
+    public final ScriptedControlPlane controlPlane() {
         return controlPlane;
     }
 
@@ -105,7 +105,7 @@ public abstract class ClusterScenario extends Scenario {
                 () -> {
                     nodes.leaders()
                             .forEach(leader ->
-                                    SimulatedControlPlane.proposeRules(leader, table, rules));
+                                    ScriptedControlPlane.proposeRules(leader, table, rules));
                     return nodes.leaders().stream()
                             .anyMatch(each -> each.state().tables().rules(table).isPresent());
                 },

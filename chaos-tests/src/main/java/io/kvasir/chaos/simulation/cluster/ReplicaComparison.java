@@ -31,7 +31,7 @@ public final class ReplicaComparison {
     }
 
     /// Whether all replicas of each partition hold the same data.
-    static Verdict equality(SimulatedNodes nodes, SimulatedControlPlane controlPlane) {
+    static Verdict equality(SimulatedNodes nodes, ScriptedControlPlane controlPlane) {
         if (!nodes.simulation.runUntil(
                 () -> areAtOneIndex(nodes, controlPlane), SimulatedNodes.SOON)) {
             return new Verdict.Undecided("the replicas were never at one index");
@@ -44,7 +44,7 @@ public final class ReplicaComparison {
         return new ReplicaEquality().check(History.of(List.of()).withChecksums(checksums));
     }
 
-    private static boolean areAtOneIndex(SimulatedNodes nodes, SimulatedControlPlane controlPlane) {
+    private static boolean areAtOneIndex(SimulatedNodes nodes, ScriptedControlPlane controlPlane) {
         return controlPlane.serving().stream()
                 .allMatch(leader ->
                         replicas(nodes, leader).values().stream()

@@ -53,6 +53,10 @@ public abstract class Scenario {
         }
     }
 
+    public final Simulation simulation() {
+        return simulation;
+    }
+
     protected abstract FaultPlan faults();
 
     /// Starts the workload and the periodic work.

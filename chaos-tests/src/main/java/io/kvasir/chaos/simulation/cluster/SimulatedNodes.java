@@ -1,8 +1,10 @@
 package io.kvasir.chaos.simulation.cluster;
 
+import io.grpc.ServerMethodDefinition;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.cluster.Level;
+import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
@@ -40,16 +42,18 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/// A set of simulated nodes that all replicate one partition and the partitions it splits into.
+/// A set of simulated nodes that all replicate every partition.
 public final class SimulatedNodes {
     /// A log that rejects and duplicates appends, loses track of their outcome, and is truncated
     /// early.
@@ -79,12 +83,13 @@ public final class SimulatedNodes {
 
     public final Simulation simulation;
     public final SimulatedCluster cluster;
+    public final SimulatedNetwork network;
     public final List<String> names;
 
     /// Fatal errors of nodes; each is a bug.
     public final List<String> errors = new ArrayList<>();
 
-    private final Function<String, ProposerClock> clocks;
+    private final BiFunction<SimulatedNodes, SimulatedHost, Agent> agents;
     private final RandomGenerator random;
     private final TreeMap<String, MemoryDisk> disks = new TreeMap<>();
     private final TreeMap<String, Replicas> replicas = new TreeMap<>();
@@ -93,8 +98,36 @@ public final class SimulatedNodes {
     private final MemoryDisk.Delay flushes;
     private Level level = Level.OF_BUILD;
     private Consumer<Mutation> writeObserver = _ -> {};
+    private Front front = (_, service) -> service.bindService().getMethods();
     private int copies;
     private boolean isAddingMember;
+
+    /// What a running node knows of the cluster.
+    interface Agent {
+        ProposerClock clock();
+
+        Level level();
+
+        default ClusterIdCheck cluster() {
+            return new ClusterIdCheck(Optional.empty());
+        }
+
+        /// Called before the node opens its stored replicas.
+        default void start(Replicas replicas, CapacityMeters capacity) {}
+    }
+
+    /// The agent of a node that a scenario directs.
+    private record Scripted(SimulatedNodes nodes, ProposerClock clock) implements Agent {
+        @Override
+        public Level level() {
+            return nodes.level;
+        }
+    }
+
+    /// The methods through which a node's service is reached.
+    public interface Front {
+        Collection<ServerMethodDefinition<?, ?>> of(String node, StorageService service);
+    }
 
     /// Three nodes for one partition that does not split.
     public SimulatedNodes(Simulation simulation, ClusterOptions options) {
@@ -118,20 +151,44 @@ public final class SimulatedNodes {
             boolean flushesAtOnce,
             Function<String, ProposerClock> clocks,
             String... names) {
+        this(
+                simulation,
+                options,
+                flushesAtOnce,
+                (nodes, host) -> new Scripted(nodes, clocks.apply(host.name)),
+                List.of(names));
+        List<Member> members = members();
+        for (String name : names) {
+            run(cluster.server(name)).found(PARTITION, EPOCH, KeyRange.ALL, members, false);
+        }
+    }
+
+    /// Nodes with empty disks, none of which runs yet.
+    static SimulatedNodes empty(
+            Simulation simulation, BiFunction<SimulatedNodes, SimulatedHost, Agent> agents) {
+        SimulatedNodes nodes =
+                new SimulatedNodes(simulation, ROUGH, true, agents, List.of("a", "b", "c"));
+        nodes.names.forEach(nodes.cluster::crash);
+        return nodes;
+    }
+
+    private SimulatedNodes(
+            Simulation simulation,
+            ClusterOptions options,
+            boolean flushesAtOnce,
+            BiFunction<SimulatedNodes, SimulatedHost, Agent> agents,
+            List<String> names) {
         this.simulation = simulation;
-        this.clocks = clocks;
+        this.agents = agents;
         flushes =
                 flushesAtOnce ? Runnable::run : action -> simulation.schedule(FLUSH_DELAY, action);
         cluster = new SimulatedCluster(simulation, options);
         random = simulation.random("nodes");
-        this.names = List.of(names);
-        List<Member> members = new ArrayList<>();
+        network = new SimulatedNetwork(cluster, names.toString());
+        this.names = names;
         for (String name : names) {
-            members.add(cluster.start(name).member());
-        }
-        for (String name : names) {
+            cluster.start(name);
             disks.put(name, newDisk());
-            run(cluster.server(name)).found(PARTITION, EPOCH, KeyRange.ALL, members, false);
         }
     }
 
@@ -146,7 +203,9 @@ public final class SimulatedNodes {
     }
 
     private Replicas run(SimulatedServer server) {
-        ProposerClock clock = clocks.apply(server.node());
+        SimulatedHost host = network.start(server.node());
+        Agent agent = agents.apply(this, host);
+        ProposerClock clock = agent.clock();
         Replicas running =
                 new Replicas(
                         server.member().replica(),
@@ -165,34 +224,60 @@ public final class SimulatedNodes {
                                 clock.wallMillis(),
                                 clock.ttlSeconds(),
                                 clock.isSet(),
-                                new VirtualTimers(simulation)),
+                                new VirtualTimers(simulation, () -> true)),
                         new ProposerMetrics(new CompositeMeterRegistry()),
-                        () -> level,
+                        agent::level,
                         server.executor("splits", SPLIT_DELAY_MAX),
                         server.executor("expiry", TURN_DELAY_MAX),
                         SplitSteps.NONE,
                         MoveSteps.NONE);
         replicas.put(server.node(), running);
-        services.put(
-                server.node(),
-                new StorageService(
-                        running,
-                        new ClusterIdCheck(Optional.empty()),
-                        new DiskReads(Runnable::run, Runnable::run),
-                        EVENTUAL_BOUND,
-                        // All of them run on one thread.
-                        Duration.ZERO,
-                        new RequestMetrics(new CompositeMeterRegistry()),
-                        SlowRequestWatch.OFF,
-                        new CapacityMeters(
-                                new CompositeMeterRegistry(), simulation::nanoTime, () -> {}),
-                        new MemoryLimit(Long.MAX_VALUE),
-                        (leader, wanted, nanosMax) ->
-                                barriersOf(server.node()).pass(leader, wanted, nanosMax),
-                        clock.nanos(),
-                        () -> Runnable::run,
-                        () -> Runnable::run));
+        CapacityMeters capacity =
+                new CapacityMeters(new CompositeMeterRegistry(), simulation::nanoTime, () -> {});
+        services.put(server.node(), service(host, agent, running, capacity));
+        serve(server.node());
+        agent.start(running, capacity);
         return running;
+    }
+
+    private StorageService service(
+            SimulatedHost host, Agent agent, Replicas running, CapacityMeters capacity) {
+        return new StorageService(
+                running,
+                agent.cluster(),
+                new DiskReads(Runnable::run, Runnable::run),
+                EVENTUAL_BOUND,
+                // Scenarios that call a service directly expect its response at once.
+                Duration.ZERO,
+                new RequestMetrics(new CompositeMeterRegistry()),
+                SlowRequestWatch.OFF,
+                capacity,
+                new MemoryLimit(Long.MAX_VALUE),
+                (leader, wanted, nanosMax) -> barriersOf(host.name).pass(leader, wanted, nanosMax),
+                agent.clock().nanos(),
+                () -> Runnable::run,
+                () -> task -> host.after(0, task));
+    }
+
+    private void serve(String name) {
+        service(name)
+                .ifPresent(
+                        service -> network.host(name).orElseThrow().serve(front.of(name, service)));
+    }
+
+    public void serveThrough(Front newFront) {
+        front = newFront;
+        names.forEach(this::serve);
+    }
+
+    Node node(String name) {
+        Member member = cluster.server(name).member();
+        return new Node(
+                member.replica().node(),
+                member.replica().storage(),
+                SimulatedNetwork.address(name),
+                member.raftAddress(),
+                "");
     }
 
     /// The cluster feature version.
@@ -248,7 +333,7 @@ public final class SimulatedNodes {
     }
 
     /// The initial partition.
-    public Partition whole() {
+    Partition whole() {
         List<ReplicaId> members =
                 names.stream().map(name -> cluster.server(name).member().replica()).toList();
         return new Partition(PARTITION, EPOCH, KeyRange.ALL, members, Optional.empty());
@@ -390,6 +475,7 @@ public final class SimulatedNodes {
 
     public void crash(String name) {
         cluster.crash(name);
+        network.host(name).ifPresent(SimulatedHost::kill);
         disk(name).crash(random);
     }
 

@@ -11,8 +11,8 @@ import io.kvasir.archive.format.KeySelection;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
-import io.kvasir.chaos.simulation.cluster.RouterNetwork;
 import io.kvasir.chaos.simulation.cluster.SimulatedBulkStorage;
+import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
@@ -88,7 +88,7 @@ public final class BackupRun extends TransactionScenario {
     private static final Duration RULES_PAUSE_MAX = Duration.ofMillis(300);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(13);
     private static final RouterFaults ROUTER_FAULTS =
-            new RouterFaults(new RouterNetwork.Faults(0.01, 0.05, 0.01), 0.005, 0, 0);
+            new RouterFaults(new SimulatedNetwork.Faults(0.01, 0.01), 0.005, 0, 0);
     private static final Caller CALLER =
             Caller.anonymous("simulation", Deadline.after(1, TimeUnit.DAYS));
 
@@ -169,7 +169,7 @@ public final class BackupRun extends TransactionScenario {
     /// The bulk reads of the jobs.
     private final class Storage extends SimulatedBulkStorage {
         Storage() {
-            super(simulation, controlPlane, network, CALL_TIMEOUT);
+            super(controlPlane, CALL_TIMEOUT);
         }
 
         @Override
@@ -178,7 +178,7 @@ public final class BackupRun extends TransactionScenario {
         }
 
         @Override
-        protected void beforeRequest(KeyRange range) {
+        protected void beforeCall(KeyRange range) {
             delay();
             if (!source.has(GlobalKey.keyspaceOf(range.start()))) {
                 throw new RequestFailedException(
@@ -343,7 +343,7 @@ public final class BackupRun extends TransactionScenario {
                             .setItem(ItemCodec.toBytes(item))
                             .setSizeBytes((int) ItemSize.of(item)));
         }
-        any(routers).write(write.build(), _ -> {});
+        var _ = TransactingClient.write(any(routers), write.build());
     }
 
     private void work() {

@@ -1,6 +1,6 @@
 package io.kvasir.chaos.simulation.transaction;
 
-import io.kvasir.chaos.simulation.cluster.SimulatedControlPlane;
+import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
 import io.kvasir.jobs.backup.LiveTable;
 import io.kvasir.jobs.backup.SourceTables;
 import io.kvasir.model.key.KeyspaceId;
@@ -48,7 +48,7 @@ final class SimulatedTables implements SourceTables {
                     .rules(keyspace)
                     .filter(rules -> rules.version() >= table.rulesVersion())
                     .isEmpty()) {
-                SimulatedControlPlane.proposeRules(leader, keyspace, rules(table));
+                ScriptedControlPlane.proposeRules(leader, keyspace, rules(table));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation.transaction;
 
+import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
@@ -10,13 +11,12 @@ import io.kvasir.proto.internal.v1.TransactAction;
 import io.kvasir.proto.internal.v1.Update;
 import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.routing.execute.KeyRead;
+import io.kvasir.routing.execute.KeyWrite;
 import io.kvasir.routing.execute.ReadOutcome;
+import io.kvasir.routing.execute.WriteOutcome;
 import io.kvasir.routing.execute.step.StepPart;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.TransactionOutcome;
-import io.kvasir.routing.transaction.Protocol;
-import io.kvasir.routing.transaction.SnapshotReads;
-import io.kvasir.routing.transaction.SnapshotReads.Snapshot;
 import io.kvasir.routing.transaction.Transaction;
 import io.kvasir.testkit.history.ListTransaction;
 import io.kvasir.testkit.history.ListTransaction.Ending;
@@ -26,15 +26,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// A client that appends to lists and reads them, one request at a time, and records the results.
 /// If the outcome of a transaction with a token is unknown, it retries through another router.
 final class TransactingClient {
-    private static final long DEADLINE_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final long WATCH_NANOS = Duration.ofMillis(200).toNanos();
     private static final int CALLS_MAX = 4;
     private static final String APPEND = "SET #v = list_append(if_not_exists(#v, :none), :new)";
 
@@ -70,9 +67,9 @@ final class TransactingClient {
         if (which < 0.6) {
             transact(some(2 + scenario.random().nextInt(3)), scenario.chance(0.8));
         } else if (which < 0.7) {
-            read(some(2 + scenario.random().nextInt(2)), TransactingClient::snapshot);
+            read(some(2 + scenario.random().nextInt(2)), true);
         } else if (which < 0.9) {
-            read(some(scenario.chance(0.3) ? 1 : scenario.keys.size()), TransactingClient::batch);
+            read(some(scenario.chance(0.3) ? 1 : scenario.keys.size()), false);
         } else {
             write(some(1).getFirst());
         }
@@ -135,43 +132,19 @@ final class TransactingClient {
             int calls,
             boolean doubted) {
         SimulatedRouter router = routers.get();
-        boolean[] over = {false};
-        Consumer<Ending> settle =
-                ending -> {
-                    if (over[0]) {
-                        return;
-                    }
-                    over[0] = true;
-                    boolean again =
-                            ending == Ending.UNKNOWN
-                                    && transaction.token().isPresent()
-                                    && calls < CALLS_MAX;
-                    if (again) {
+        simulation.when(
+                router.call(deadline -> router.core.transactions().write(transaction, deadline)),
+                outcome -> {
+                    Ending ending =
+                            outcome.map(known -> ending(known, doubted)).orElse(Ending.UNKNOWN);
+                    if (ending == Ending.UNKNOWN
+                            && transaction.token().isPresent()
+                            && calls < CALLS_MAX) {
                         simulation.scheduleNanos(
                                 scenario.random().nextLong(Duration.ofSeconds(1).toNanos()),
                                 () -> call(transaction, id, steps, invokedNanos, calls + 1, true));
                     } else {
                         ended(id, steps, invokedNanos, ending);
-                    }
-                };
-        router.run(
-                router.coordinator.write(transaction),
-                simulation.nanoTime() + DEADLINE_NANOS,
-                outcome -> settle.accept(ending(outcome, doubted)));
-        watch(router, over, () -> settle.accept(Ending.UNKNOWN));
-    }
-
-    private void watch(SimulatedRouter router, boolean[] over, Runnable dead) {
-        simulation.scheduleNanos(
-                WATCH_NANOS,
-                () -> {
-                    if (over[0]) {
-                        return;
-                    }
-                    if (router.isDead()) {
-                        dead.run();
-                    } else {
-                        watch(router, over, dead);
                     }
                 });
     }
@@ -223,48 +196,55 @@ final class TransactingClient {
         long id = scenario.nextId();
         long invokedNanos = simulation.nanoTime();
         List<Step> steps = List.of(new Step.Append(name(key), id));
-        routers.get().write(append(key, id), ending -> ended(id, steps, invokedNanos, ending));
+        simulation.when(
+                write(routers.get(), append(key, id)),
+                ending -> ended(id, steps, invokedNanos, ending));
     }
 
-    /// @param protocol yields the results in groups, each read at a single point in time
-    private void read(
-            List<Bytes> items, Function<List<KeyRead>, Protocol<List<List<Step>>>> protocol) {
+    /// Sends a write outside any transaction.
+    static CompletableFuture<Ending> write(SimulatedRouter router, WriteOperation operation) {
+        List<KeyWrite> write =
+                List.of(new KeyWrite(ItemCodec.fromWire(operation.getKey()), operation));
+        return router.call(deadline -> router.core.execution().write(write, deadline))
+                .thenApply(outcomes ->
+                        switch (outcomes.map(List::getFirst).orElse(null)) {
+                            case WriteOutcome.Done _ -> Ending.COMMITTED;
+                            case WriteOutcome.Failed(var failure)
+                                    when failure.code().effect() != ErrorCode.Effect.UNKNOWN ->
+                                    Ending.ABORTED;
+                            case null, default -> Ending.UNKNOWN;
+                        });
+    }
+
+    /// @param together whether to read at a single point in time, or each item by itself, so that
+    ///   some may fail while others are served
+    private void read(List<Bytes> items, boolean together) {
         long invokedNanos = simulation.nanoTime();
         List<KeyRead> reads =
                 items.stream()
                         .map(key -> new KeyRead(key, ReadOptions.STRONG, Optional.empty()))
                         .toList();
         SimulatedRouter router = routers.get();
-        boolean[] over = {false};
-        Consumer<List<List<Step>>> settle =
+        router.call(
+                deadline ->
+                        together
+                                ? router.core
+                                        .transactions()
+                                        .read(reads, deadline)
+                                        .thenApply(taken -> List.of(steps(reads, taken)))
+                                : router.core
+                                        .execution()
+                                        .read(reads, deadline)
+                                        .thenApply(outcomes ->
+                                                steps(reads, outcomes).stream()
+                                                        .map(List::of)
+                                                        .toList()),
                 groups -> {
-                    if (!over[0]) {
-                        over[0] = true;
-                        groups.forEach(steps ->
-                                record(scenario.nextId(), steps, invokedNanos, Ending.COMMITTED));
-                        proceed();
-                    }
-                };
-        router.run(protocol.apply(reads), simulation.nanoTime() + DEADLINE_NANOS, settle);
-        watch(router, over, () -> settle.accept(List.of()));
-    }
-
-    private static Protocol<List<List<Step>>> snapshot(List<KeyRead> reads) {
-        return SnapshotReads.read(reads)
-                .then(snapshot ->
-                        new Protocol.Done<>(
-                                snapshot instanceof Snapshot.Taken taken
-                                        ? List.of(steps(reads, taken.items()))
-                                        : List.of()));
-    }
-
-    /// Reads each item by itself, so some may fail while others are served.
-    private static Protocol<List<List<Step>>> batch(List<KeyRead> reads) {
-        return new Protocol.Read<>(
-                reads,
-                outcomes ->
-                        new Protocol.Done<>(
-                                steps(reads, outcomes).stream().map(List::of).toList()));
+                    groups.forEach(steps ->
+                            record(scenario.nextId(), steps, invokedNanos, Ending.COMMITTED));
+                    proceed();
+                },
+                this::proceed);
     }
 
     private static List<Step> steps(List<KeyRead> reads, List<? extends ReadOutcome> outcomes) {

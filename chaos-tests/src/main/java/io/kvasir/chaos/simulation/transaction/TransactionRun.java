@@ -1,7 +1,7 @@
 package io.kvasir.chaos.simulation.transaction;
 
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
-import io.kvasir.chaos.simulation.cluster.RouterNetwork;
+import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
@@ -22,10 +22,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/// A simulation of transactions. Messages are dropped, delayed and duplicated, requests are
-/// throttled, routers die, leaders change with entries in flight, and partitions split and merge.
-/// Transactions must stay atomic and strictly serializable, have one version each, and leave
-/// nothing behind.
+/// A simulation of transactions. Messages are dropped and delayed, requests are throttled, routers
+/// die, leaders change with entries in flight, and partitions split and merge. Transactions must
+/// stay atomic and strictly serializable, have one version each, and leave nothing behind.
 public class TransactionRun extends TransactionScenario {
     private static final int PARTITIONS = 3;
     private static final int CLIENTS = 4;
@@ -46,7 +45,7 @@ public class TransactionRun extends TransactionScenario {
     /// Partly throttled reads meet the locks of several committed transactions. Random faults
     /// rarely produce that.
     private static final RouterFaults LINGERING_LOCKS =
-            new RouterFaults(RouterNetwork.Faults.NONE, 0, 0.4, SECOND_NANOS);
+            new RouterFaults(SimulatedNetwork.Faults.NONE, 0, 0.4, SECOND_NANOS);
 
     private final int clients;
     private final boolean hasNodeFaults;
@@ -82,13 +81,14 @@ public class TransactionRun extends TransactionScenario {
         if (random.nextInt(4) == 0) {
             return new TransactionRun(seed, LINGERING_LOCKS, false, MANY_KEYS, CLIENTS);
         }
+        // Without faults of storage, nodes have pipelines.
+        int storage = random.nextInt(2);
         RouterFaults faults =
                 new RouterFaults(
-                        new RouterNetwork.Faults(
-                                pick(random, 0.15), pick(random, 0.15), pick(random, 0.1)),
+                        new SimulatedNetwork.Faults(pick(random, 0.15), pick(random, 0.1)),
                         pick(random, 0.06),
-                        pick(random, 0.6),
-                        (long) pick(random, (double) SECOND_NANOS));
+                        pick(random, 0.6 * storage),
+                        (long) pick(random, (double) SECOND_NANOS * storage));
         return new TransactionRun(seed, faults, true, FEW_KEYS, CLIENTS);
     }
 

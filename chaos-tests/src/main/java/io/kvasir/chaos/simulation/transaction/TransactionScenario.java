@@ -1,15 +1,25 @@
 package io.kvasir.chaos.simulation.transaction;
 
+import io.grpc.MethodDescriptor;
 import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
-import io.kvasir.chaos.simulation.cluster.RouterNetwork;
+import io.kvasir.chaos.simulation.cluster.SimulatedHost;
+import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
+import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.Space;
+import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.proto.internal.v1.TransactRequest;
+import io.kvasir.proto.v1.ClusterGrpc;
+import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.history.ListTransaction;
 import io.kvasir.testkit.simulation.Simulation;
@@ -19,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -35,20 +46,23 @@ abstract class TransactionScenario extends ClusterScenario {
     private static final Duration RESTART_MAX = Duration.ofSeconds(2);
     private static final Duration UPGRADE_MAX = Duration.ofSeconds(10);
 
+    private static final Set<MethodDescriptor<?, ?>> PERIODIC =
+            Set.of(ClusterGrpc.getWatchMapMethod(), StorageGrpc.getListLocksMethod());
+
     /// The faults of routers.
     ///
-    /// @param deaths the probability that a router dies at each step
+    /// @param deaths the probability that a router dies before each message
     /// @param throttling the probability that a key of a read is throttled
-    /// @param backgroundDelayNanos how long routers take to start releasing a commit's locks
+    /// @param releaseDelayNanos how long the release of a commit's locks is delayed
     record RouterFaults(
-            RouterNetwork.Faults network,
+            SimulatedNetwork.Faults network,
             double deaths,
             double throttling,
-            long backgroundDelayNanos) {
-        static final RouterFaults NONE = new RouterFaults(RouterNetwork.Faults.NONE, 0, 0, 0);
+            long releaseDelayNanos) {
+        static final RouterFaults NONE = new RouterFaults(SimulatedNetwork.Faults.NONE, 0, 0, 0);
     }
 
-    final RouterNetwork network;
+    final SimulatedNetwork network;
     final RouterFaults routerFaults;
     final List<Bytes> keys;
     final List<SimulatedRouter> routers = new ArrayList<>();
@@ -91,7 +105,7 @@ abstract class TransactionScenario extends ClusterScenario {
         Clocks clocks = new Clocks(new Simulation(seed));
         super(new SimulatedNodes(clocks.simulation, clocks::of), "transactions", SPLITS_MAX);
         this.clocks = clocks;
-        this.network = new RouterNetwork(nodes);
+        this.network = nodes.network;
         this.routerFaults = routerFaults;
         this.keys = keys;
         this.keysPerPartition = keysPerPartition;
@@ -137,9 +151,32 @@ abstract class TransactionScenario extends ClusterScenario {
                     nodes.onEachNode(Replicas::sweepStrays);
                     nodes.onEachNode(Replicas::sweepChanges);
                 });
-        for (int i = 0; i < ROUTERS; i++) {
-            routers.add(new SimulatedRouter(this, nodes));
+        if (upgrades || routerFaults.throttling() > 0 || routerFaults.releaseDelayNanos() > 0) {
+            nodes.serveThrough(new FaultyStorage(this, nodes));
         }
+        for (int i = 0; i < ROUTERS; i++) {
+            routers.add(newRouter());
+        }
+        await(() -> routers.stream().allMatch(each -> each.core.map().isComplete()), "no map");
+        network.observe((sender, method) -> {
+            if (isFaulty() && !PERIODIC.contains(method)) {
+                beforeMessage(sender);
+            }
+        });
+    }
+
+    private SimulatedRouter newRouter() {
+        return controlPlane.router(
+                new RoutingEvents() {
+                    @Override
+                    public void called(
+                            NodeId node, PartitionId partition, Object request, long nanos) {
+                        if (request instanceof TransactRequest
+                                && nanos >= LockQueue.WAIT_MAX.toNanos()) {
+                            simulation.count("a step outlasts the lock wait");
+                        }
+                    }
+                });
     }
 
     @Override
@@ -150,7 +187,7 @@ abstract class TransactionScenario extends ClusterScenario {
     @Override
     protected void heal() {
         super.heal();
-        network.setFaults(RouterNetwork.Faults.NONE);
+        network.setFaults(SimulatedNetwork.Faults.NONE);
     }
 
     /// Waits until no client, message or merge is in flight, and recovery has ended all
@@ -186,15 +223,14 @@ abstract class TransactionScenario extends ClusterScenario {
                 .flatMap(leader -> records(leader, Maintenance.tokens()).entrySet().stream());
     }
 
-    /// Decides whether a router dies before a step. If so, another replaces it soon.
-    boolean dies(SimulatedRouter router, int step) {
-        boolean dies = isFaulty() && chance(routerFaults.deaths());
-        if (dies) {
+    /// Decides whether a router dies before it sends a message. If so, another replaces it soon.
+    void beforeMessage(SimulatedHost sender) {
+        int at = routers.stream().map(router -> router.host).toList().indexOf(sender);
+        if (at >= 0 && sender.isAlive() && chance(routerFaults.deaths())) {
+            sender.kill();
             simulation.scheduleNanos(
-                    random.nextLong(RESTART_MAX.toNanos()),
-                    () -> routers.set(routers.indexOf(router), new SimulatedRouter(this, nodes)));
+                    random.nextLong(RESTART_MAX.toNanos()), () -> routers.set(at, newRouter()));
         }
-        return dies;
     }
 
     /// Adds a client, which does nothing until it is told to.
@@ -216,10 +252,6 @@ abstract class TransactionScenario extends ClusterScenario {
 
     final long nextId() {
         return ++lastId;
-    }
-
-    final Simulation simulation() {
-        return simulation;
     }
 
     final RandomGenerator random() {

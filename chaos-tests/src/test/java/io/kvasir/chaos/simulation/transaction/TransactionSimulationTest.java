@@ -2,8 +2,9 @@ package io.kvasir.chaos.simulation.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.chaos.simulation.cluster.Route;
 import io.kvasir.chaos.simulation.cluster.RunResult;
+import io.kvasir.chaos.simulation.cluster.SimulatedHost;
+import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
@@ -13,10 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Simulation tests of coordinators, recoveries and partitions. Messages are dropped, delayed and
-/// duplicated, routers die between any two steps, leaders change with entries in flight, and
-/// partitions split and merge. Transactions must stay atomic and strictly serializable, and leave
-/// nothing behind.
+/// Simulation tests of coordinators, recoveries and partitions. Messages are dropped and delayed,
+/// routers die between any two steps, leaders change with entries in flight, and partitions split
+/// and merge. Transactions must stay atomic and strictly serializable, and leave nothing behind.
 class TransactionSimulationTest {
     private static final int RUNS = 16;
 
@@ -103,8 +103,10 @@ class TransactionSimulationTest {
         private final int partition;
         boolean routerDied;
         int messages;
+        private int steps;
 
-        /// @param deathStep the step at which the first transaction's router dies; -1 for none
+        /// @param deathStep the request before which the first transaction's router dies; -1 for
+        ///   none
         /// @param leaderMessage the message before which a leader changes; -1 for none
         /// @param partition the partition whose leader changes
         SingleFault(Seed seed, int deathStep, int leaderMessage, int partition) {
@@ -116,11 +118,7 @@ class TransactionSimulationTest {
 
         @Override
         protected void startRound(int round) {
-            network.observe(() -> {
-                if (isFaulty() && messages++ == leaderMessage) {
-                    changeLeader(controlPlane.serving().get(partition));
-                }
-            });
+
             Iterator<SimulatedRouter> first = routers.iterator();
             addClient(() -> first.hasNext() ? first.next() : routers.getLast(), 1)
                     .transact(List.of(keys.get(0), keys.get(5)), true);
@@ -130,7 +128,7 @@ class TransactionSimulationTest {
         }
 
         private void changeLeader(Replica leader) {
-            String old = Route.to(leader).node();
+            String old = leader.leadership().leader().orElseThrow().node().value();
             assertThat(
                             nodes.names.stream()
                                     .anyMatch(node ->
@@ -140,10 +138,14 @@ class TransactionSimulationTest {
         }
 
         @Override
-        boolean dies(SimulatedRouter router, int step) {
-            boolean dies = isFaulty() && router == routers.getFirst() && step == deathStep;
-            routerDied |= dies;
-            return dies;
+        void beforeMessage(SimulatedHost sender) {
+            if (messages++ == leaderMessage) {
+                changeLeader(controlPlane.serving().get(partition));
+            }
+            if (sender == routers.getFirst().host && steps++ == deathStep) {
+                sender.kill();
+                routerDied = true;
+            }
         }
 
         /// The random runs check this.

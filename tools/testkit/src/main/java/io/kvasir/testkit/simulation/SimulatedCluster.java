@@ -123,9 +123,11 @@ public final class SimulatedCluster {
     /// test itself implements.
     public boolean canReach(String from, String to) {
         SimulatedServer target = servers.get(to);
-        return target != null
-                && target.isRunning()
-                && (from.equals(to) || !blocked.contains(link(from, to)));
+        return target != null && target.isRunning() && !isBlocked(from, to);
+    }
+
+    public boolean isBlocked(String from, String to) {
+        return !from.equals(to) && blocked.contains(link(from, to));
     }
 
     /// Returns the server that leads the group in the highest term, if any.

@@ -138,6 +138,11 @@ public final class Simulation {
         }
     }
 
+    /// Whether the caller is a thread of [#startThread].
+    public boolean isInThread() {
+        return current != null;
+    }
+
     /// Suspends a thread of [#startThread] until the future completes or the timeout passes.
     ///
     /// @return whether the future is complete

@@ -19,12 +19,9 @@ import io.kvasir.node.replica.MergeTask;
 import io.kvasir.node.replica.MergeWork;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.SealedSource;
-import io.kvasir.node.replica.Seals;
 import io.kvasir.replication.Member;
-import io.kvasir.testkit.simulation.SimulatedServer;
+import io.kvasir.routing.events.RoutingEvents;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,15 +30,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A control plane that has the nodes split and merge partitions and apply table rules. A merged
-/// partition stays in place, sealed.
-public final class SimulatedControlPlane {
+/// A scenario's means to split and merge partitions and apply table rules at any moment, without
+/// the planning and the heartbeats of [SimulatedControlPlanes]. A merged partition stays in place,
+/// sealed.
+public final class ScriptedControlPlane {
     private static final long FIRST_CHILD = 100;
-    private static final long SNAPSHOT_DELAY_NANOS_MAX = Duration.ofMillis(10).toNanos();
+    private static final String MAPS = "maps";
+    private static final String STALE_MAPS = "stale-maps";
 
     private final SimulatedNodes nodes;
     private final RandomGenerator random;
@@ -52,13 +50,33 @@ public final class SimulatedControlPlane {
 
     private final Set<PartitionId> merged = new TreeSet<>();
     private int splits;
+    private int routers;
 
     private record Neighbour(KeyRange range, Sealed seal) {}
 
-    public SimulatedControlPlane(SimulatedNodes nodes, int splitsMax) {
+    public ScriptedControlPlane(SimulatedNodes nodes, int splitsMax) {
         this.nodes = nodes;
         this.random = nodes.simulation.random("control plane " + nodes.names);
         this.splitsMax = splitsMax;
+        new ScriptedMaps(nodes, STALE_MAPS, Optional::empty).start();
+        new ScriptedMaps(nodes, MAPS, this::map).start();
+    }
+
+    /// Starts a router that receives a new map within a second.
+    public SimulatedRouter router(RoutingEvents events) {
+        return new SimulatedRouter(nodes.network, "router" + ++routers, List.of(MAPS), events);
+    }
+
+    /// Starts a router whose map only the nodes' rejections correct.
+    public SimulatedRouter staleRouter() {
+        return new SimulatedRouter(
+                nodes.network, "router" + ++routers, List.of(STALE_MAPS), RoutingEvents.NONE);
+    }
+
+    private Optional<List<Partition>> map() {
+        return isWhole()
+                ? Optional.of(serving().stream().map(ScriptedControlPlane::descriptor).toList())
+                : Optional.empty();
     }
 
     /// The leaders of serving partitions, in range order.
@@ -178,40 +196,15 @@ public final class SimulatedControlPlane {
                 leader.leadership().leader().map(ReplicaId::node));
     }
 
-    /// Serves the neighbour's snapshots to a merge, as a node's transfer service does.
-    private SealedSource source(Replica left) {
-        SimulatedServer receiver = nodes.cluster.server(Route.to(left).node());
-        return (node, request, reader) -> {
-            try {
-                nodes.simulation.block(
-                        new CompletableFuture<>(),
-                        Duration.ofNanos(random.nextLong(SNAPSHOT_DELAY_NANOS_MAX)));
-                Replica right = nodes.reach(receiver, node, request.partition());
-                if (!Seals.isSealed(right, request) && !prepare(left, right, request)) {
-                    throw new IOException(node + " rejects the request");
-                }
-                SimulatedNodes.sendSnapshot(
-                        nodes.reach(receiver, node, request.partition()), 0, reader);
-            } catch (InterruptedException e) {
-                throw new IOException(e);
-            }
-        };
-    }
-
-    /// Checks that the neighbour is unchanged, and seals it if the request says so.
-    private boolean prepare(Replica left, Replica right, SealedSource.Request request)
-            throws InterruptedException {
-        if (!right.leadership().ready()
-                || !right.state().epoch().equals(request.epoch())
-                || !left.state().epoch().equals(request.seal().intoEpoch())
-                || !mayMerge(left, right)) {
+    /// Checks that the merge is still possible, and records a seal that will follow.
+    private boolean admit(Replica left, Replica right, SealedSource.Request request) {
+        if (!left.state().epoch().equals(request.seal().intoEpoch()) || !mayMerge(left, right)) {
             return false;
         }
-        if (request.ahead()) {
-            return true;
+        if (!request.ahead()) {
+            neighbours.put(right.partition(), new Neighbour(right.state().range(), request.seal()));
         }
-        neighbours.put(right.partition(), new Neighbour(right.state().range(), request.seal()));
-        return Seals.seal(right, request);
+        return true;
     }
 
     /// Records which partitions were merged. Call it before the merged partition may split again.
@@ -263,7 +256,13 @@ public final class SimulatedControlPlane {
     }
 
     private MergeWork mergeWork(Replica leader, MergeSteps steps) {
-        return new MergeWork(source(leader), steps, new CompositeMeterRegistry(), random);
+        SealedSource source =
+                new SimulatedSealedSource(
+                        nodes,
+                        leader.leadership().leader().orElseThrow().node().value(),
+                        random,
+                        (right, request) -> admit(leader, right, request));
+        return new MergeWork(source, steps, new CompositeMeterRegistry(), random);
     }
 
     /// Whether a serving partition ends where a range begins. Otherwise the range was merged, and

@@ -1,0 +1,34 @@
+package io.kvasir.chaos.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvasir.testkit.Seed;
+import io.kvasir.testkit.Seeds;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class ClusterSimulationTest {
+    @Test
+    void clusterStartsInAnyOrderAndFinishesItsOperations() {
+        Seeds.each(4, seed -> assertThat(new ClusterRun(seed).run().failures()).isEmpty());
+    }
+
+    @Test
+    void coversEarlyTablesAndEveryOperation() {
+        Set<String> uncovered =
+                new TreeSet<>(
+                        List.of(
+                                "the table precedes the partitions",
+                                "SplitPartition",
+                                "MergePartitions",
+                                "TransferLeader"));
+        for (int seed = 0; seed < 20 && !uncovered.isEmpty(); seed++) {
+            ClusterRun run = new ClusterRun(new Seed(seed));
+            assertThat(run.run().failures()).as("seed %d", seed).isEmpty();
+            uncovered.removeIf(event -> run.simulation().countOf(event) > 0);
+        }
+        assertThat(uncovered).isEmpty();
+    }
+}
