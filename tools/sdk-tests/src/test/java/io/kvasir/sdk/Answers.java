@@ -1,6 +1,6 @@
 package io.kvasir.sdk;
 
-import io.kvasir.testkit.reference.Response;
+import io.kvasir.sdk.reference.Response;
 import java.util.Comparator;
 
 /// Helpers that normalize responses for comparison.

@@ -4,12 +4,12 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
-import io.kvasir.testkit.reference.Condition;
-import io.kvasir.testkit.reference.ReferenceIndex;
-import io.kvasir.testkit.reference.Request;
-import io.kvasir.testkit.reference.Request.SortCondition;
-import io.kvasir.testkit.reference.Response;
-import io.kvasir.testkit.reference.Substitutions;
+import io.kvasir.sdk.reference.Condition;
+import io.kvasir.sdk.reference.ReferenceIndex;
+import io.kvasir.sdk.reference.Request;
+import io.kvasir.sdk.reference.Request.SortCondition;
+import io.kvasir.sdk.reference.Response;
+import io.kvasir.sdk.reference.Substitutions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -289,7 +289,7 @@ final class SdkStore {
             Substitutions to) {
         String partition =
                 new Condition.Compare(
-                                io.kvasir.testkit.reference.Path.of(partitionKey),
+                                io.kvasir.sdk.reference.Path.of(partitionKey),
                                 Condition.Comparison.EQUAL,
                                 value)
                         .render(to);
@@ -298,7 +298,7 @@ final class SdkStore {
     }
 
     private static Condition sortCondition(String sortKey, SortCondition sort) {
-        io.kvasir.testkit.reference.Path at = io.kvasir.testkit.reference.Path.of(sortKey);
+        io.kvasir.sdk.reference.Path at = io.kvasir.sdk.reference.Path.of(sortKey);
         return switch (sort) {
             case SortCondition.Compare(var comparison, AttributeValue value) ->
                     new Condition.Compare(at, comparison, value);

@@ -1,4 +1,4 @@
-package io.kvasir.testkit.reference;
+package io.kvasir.sdk.reference;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
@@ -6,8 +6,8 @@ import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
-import io.kvasir.testkit.reference.Request.Returned;
-import io.kvasir.testkit.reference.Request.SortCondition;
+import io.kvasir.sdk.reference.Request.Returned;
+import io.kvasir.sdk.reference.Request.SortCondition;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.kvasir.testkit.reference;
+package io.kvasir.sdk.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
-import io.kvasir.testkit.reference.Request.Returned;
+import io.kvasir.sdk.reference.Request.Returned;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

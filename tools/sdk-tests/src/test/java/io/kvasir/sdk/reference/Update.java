@@ -1,4 +1,4 @@
-package io.kvasir.testkit.reference;
+package io.kvasir.sdk.reference;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;

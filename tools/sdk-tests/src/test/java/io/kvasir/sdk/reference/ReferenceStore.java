@@ -1,12 +1,12 @@
-package io.kvasir.testkit.reference;
+package io.kvasir.sdk.reference;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
-import io.kvasir.testkit.reference.Request.Returned;
-import io.kvasir.testkit.reference.Request.SortCondition;
+import io.kvasir.sdk.reference.Request.Returned;
+import io.kvasir.sdk.reference.Request.SortCondition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
