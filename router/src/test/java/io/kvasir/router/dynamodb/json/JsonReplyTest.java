@@ -14,7 +14,6 @@ import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.testkit.Seeds;
-import io.kvasir.testkit.generate.ValueGenerator;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package io.kvasir.testkit.generate;
+package io.kvasir.router.dynamodb.json;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 
 /// A generator of attribute values of all ten types: decimals over their whole range, strings with
 /// characters of one to four bytes, and binary values with runs of 00 and FF.
-public final class ValueGenerator {
+final class ValueGenerator {
     private static final int ELEMENTS_MAX = 4;
     private static final int TEXT_CHARS_MAX = 12;
     private static final int BYTES_MAX = 16;
@@ -44,13 +44,13 @@ public final class ValueGenerator {
 
     private final RandomGenerator random;
 
-    public ValueGenerator(RandomGenerator random) {
+    ValueGenerator(RandomGenerator random) {
         this.random = random;
     }
 
     /// Returns an edge case one time in four. Otherwise the number has 1 to 38 digits and any valid
     /// exponent, with a bias toward small ones.
-    public Decimal decimal() {
+    private Decimal decimal() {
         if (random.nextInt(4) == 0) {
             return Decimal.parse(EDGE_DECIMALS.get(random.nextInt(EDGE_DECIMALS.size())));
         }
@@ -70,7 +70,7 @@ public final class ValueGenerator {
     }
 
     /// Returns a string of 0 to `charsMax` code points.
-    public String text(int charsMax) {
+    private String text(int charsMax) {
         StringBuilder text = new StringBuilder();
         for (int n = random.nextInt(charsMax + 1); n > 0; n--) {
             text.appendCodePoint(codePoint());
@@ -89,7 +89,7 @@ public final class ValueGenerator {
     }
 
     /// Returns 0 to `lengthMax` bytes.
-    public Bytes bytes(int lengthMax) {
+    private Bytes bytes(int lengthMax) {
         byte[] bytes = new byte[random.nextInt(lengthMax + 1)];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] =
@@ -104,7 +104,7 @@ public final class ValueGenerator {
     }
 
     /// Returns a value of any of the ten types, nested at most `levels` deep.
-    public AttributeValue value(int levels) {
+    AttributeValue value(int levels) {
         return switch (random.nextInt(levels > 0 ? 10 : 8)) {
             case 0 -> AttributeValue.of(text(TEXT_CHARS_MAX));
             case 1 -> AttributeValue.of(decimal());
@@ -145,7 +145,7 @@ public final class ValueGenerator {
 
     /// Returns an item of up to `attributesMax` attributes. Names come from a small set, so that
     /// items share them.
-    public Item item(int attributesMax, int levels) {
+    Item item(int attributesMax, int levels) {
         LinkedHashMap<String, AttributeValue> attributes = new LinkedHashMap<>();
         for (int n = random.nextInt(attributesMax + 1); n > 0; n--) {
             attributes.put("a" + random.nextInt(2 * attributesMax), value(levels));
