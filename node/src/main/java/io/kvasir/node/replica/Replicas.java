@@ -419,18 +419,6 @@ public final class Replicas {
         return removed;
     }
 
-    /// The replicas that overlap `range`, in key order.
-    public List<Replica> overlapping(KeyRange range) {
-        List<Replica> found = new ArrayList<>();
-        for (Replica replica : running.values()) {
-            if (replica.state().range().overlaps(range)) {
-                found.add(replica);
-            }
-        }
-        found.sort((a, b) -> a.state().range().start().compareTo(b.state().range().start()));
-        return found;
-    }
-
     /// Transactions of this partition that the last sweep found to be unfinished.
     public List<TransactionId> unfinished(PartitionId partition) {
         return tokenSweeps.unfinished(partition);

@@ -44,10 +44,6 @@ final class RejectedLines implements AutoCloseable {
         }
     }
 
-    Path file() {
-        return file;
-    }
-
     synchronized void add(long record, long line, String reason, String text) {
         try {
             BufferedWriter out = writer;

@@ -69,11 +69,6 @@ public final class Actions {
         return Pattern.compile("\\s+").splitAsStream(names).map(service::concat);
     }
 
-    /// Whether an action, in its exact spelling, can be allowed.
-    public static boolean isKnown(String action) {
-        return ALL.contains(action);
-    }
-
     /// Returns the actions that a pattern matches, ignoring case; other AWS services need not match
     /// any.
     ///

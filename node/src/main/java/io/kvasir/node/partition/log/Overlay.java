@@ -95,12 +95,6 @@ public final class Overlay {
         return locks;
     }
 
-    public void clear() {
-        pending.clear();
-        ranges.clear();
-        locks = false;
-    }
-
     public boolean isEmpty() {
         return pending.isEmpty() && ranges.isEmpty();
     }

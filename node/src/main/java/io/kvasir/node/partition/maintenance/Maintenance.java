@@ -12,7 +12,6 @@ import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.evaluation.FeedEvaluator;
 import io.kvasir.node.partition.evaluation.TokenRecord;
 import io.kvasir.node.partition.format.RangeData;
-import io.kvasir.node.partition.format.TokenKey;
 import io.kvasir.node.partition.index.IndexFeeds;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.partition.transaction.TransactionId;
@@ -96,11 +95,6 @@ public final class Maintenance {
     /// Returns the store key range of all tokens.
     public static KeyRange tokens() {
         return Space.TOKEN.all();
-    }
-
-    /// Returns the store key range of the tokens for a range of global keys.
-    public static KeyRange tokens(KeyRange globalKeys) {
-        return TokenKey.range(globalKeys);
     }
 
     /// Deletes those of `tokenKeys` whose records still exist and have expired.

@@ -33,12 +33,6 @@ public record Shard(String id, Optional<String> parent, KeyRange range, long ope
         return closed == 0;
     }
 
-    /// Whether a change with this version falls within the shard's span.
-    public boolean spans(long version) {
-        return Long.compareUnsigned(version, opened) > 0
-                && (isOpen() || Long.compareUnsigned(version, closed) <= 0);
-    }
-
     /// @param version the last version assigned before the shard closes
     public Shard closedAt(long version) {
         return isOpen() ? new Shard(id, parent, range, opened, Math.max(1, version)) : this;

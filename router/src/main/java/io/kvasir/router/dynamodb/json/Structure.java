@@ -94,10 +94,6 @@ public final class Structure {
         return Collections.unmodifiableSet(members.keySet());
     }
 
-    public boolean isEmpty() {
-        return members.isEmpty();
-    }
-
     public @Nullable Object get(String member) {
         return members.get(member);
     }

@@ -91,10 +91,6 @@ public final class FakeStream {
         return List.copyOf(changes.values());
     }
 
-    public synchronized List<Shard> shards() {
-        return List.copyOf(shards);
-    }
-
     /// Returns the number of requests for changes that nodes received.
     public int reads() {
         return reads.get();
