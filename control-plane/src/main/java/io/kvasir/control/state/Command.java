@@ -170,9 +170,6 @@ public sealed interface Command {
     record FinishSplit(PartitionId parent, Epoch epoch, KeyRange left, Instant now)
             implements Command {}
 
-    /// Cancels a split that has not happened.
-    record CancelSplit(PartitionId parent, PartitionId child) implements Command {}
-
     /// Requests that a partition merge with its right neighbour.
     ///
     /// @param bytesMax the size limit of the right partition

@@ -57,7 +57,6 @@ public final class Evaluator {
             case Command.PreferLeader prefer -> preferLeader(state, prefer);
             case Command.SplitPartition split -> SplitChanges.order(state, split);
             case Command.FinishSplit finish -> SplitChanges.finish(state, finish);
-            case Command.CancelSplit cancel -> SplitChanges.cancel(state, cancel);
             case Command.MergePartitions merge -> Merges.order(state, merge);
             case Command.FinishMerge finish -> Merges.finish(state, finish);
             case Command.AbandonMerge abandon -> Merges.abandon(state, abandon);

@@ -125,11 +125,4 @@ final class SplitChanges {
                 new PartitionPut(entry.get().child(split.get().child(), finish.epoch(), right, at)),
                 new SplitRemoved(finish.parent()));
     }
-
-    static Evaluation cancel(ClusterState state, Command.CancelSplit cancel) {
-        Optional<SplitEntry> split = state.split(cancel.parent());
-        return split.isPresent() && split.get().child().equals(cancel.child())
-                ? Evaluation.done(new SplitRemoved(cancel.parent()))
-                : Evaluation.unchanged(new Reply.Done());
-    }
 }
