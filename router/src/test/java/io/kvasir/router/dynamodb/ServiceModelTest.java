@@ -213,7 +213,6 @@ class ServiceModelTest {
             }
             case Shape.Fraction _ ->
                     expect(theirs.isDoubleShape() || theirs.isTimestampShape(), at + " type");
-            case Shape.Bytes _ -> expect(theirs.isBlobShape(), at + " type");
             case Shape.Attribute _ ->
                     expect(theirs.getId().getName().equals("AttributeValue"), at + " type");
             case Shape.Attributes _ -> expect(theirs.isMapShape(), at + " type");

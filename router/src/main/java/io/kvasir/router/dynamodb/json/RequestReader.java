@@ -118,7 +118,6 @@ public final class RequestReader {
             case Shape.Flag _ -> Scalars.flag(parser);
             case Shape.Whole whole -> Scalars.whole(parser, whole.kind());
             case Shape.Fraction _ -> Scalars.fraction(parser);
-            case Shape.Bytes _ -> Scalars.bytes(parser);
             case Shape.Attribute _ -> attributes.readOne(asField);
             case Shape.Attributes _ -> {
                 requireContainer(asField);

@@ -49,8 +49,6 @@ public sealed interface Shape {
     /// A floating-point number, such as a date.
     record Fraction() implements Shape {}
 
-    record Bytes() implements Shape {}
-
     /// One attribute value.
     record Attribute() implements Shape {}
 
@@ -142,7 +140,6 @@ public sealed interface Shape {
             case Flag _ -> "java.lang.Boolean";
             case Whole whole -> "java.lang." + whole.kind();
             case Fraction _ -> "java.lang.Double";
-            case Bytes _ -> "java.nio.ByteBuffer";
             case Attribute _ -> "com.amazonaws.dynamodb.v20120810.AttributeValue";
             case Attributes _ ->
                     "java.util.Map<java.lang.String, com.amazonaws.dynamodb.v20120810.AttributeValue>";

@@ -86,11 +86,7 @@ public final class ConstraintCheck {
             case Shape.Elements list -> elements(list, (List<?>) value, at);
             case Shape.Entries map -> entries(map, (SequencedMap<?, ?>) value, at);
             case Shape.Structure _ -> members((Structure) value, at);
-            case Shape.Flag _,
-                    Shape.Fraction _,
-                    Shape.Bytes _,
-                    Shape.Attribute _,
-                    Shape.Attributes _ -> {}
+            case Shape.Flag _, Shape.Fraction _, Shape.Attribute _, Shape.Attributes _ -> {}
         }
     }
 
