@@ -113,7 +113,7 @@ public final class DirectoryObjectStore implements ObjectStore {
             if (file != null && file.isDirectory()) {
                 collect(child, prefix, entries);
             } else if (file != null && file.isRegularFile()) {
-                entries.add(new Entry(key, file.size(), file.lastModifiedTime().toInstant()));
+                entries.add(new Entry(key, file.size()));
                 ObjectKeys.checkListing(prefix, entries.size());
             }
         }

@@ -2,7 +2,6 @@ package io.kvasir.archive.store;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Instant;
 import java.util.List;
 
 /// A thread-safe store of objects with keys like `a/b/c`. Methods block. They throw
@@ -11,7 +10,7 @@ public interface ObjectStore extends AutoCloseable {
     /// A listing with more objects fails.
     int LIST_ENTRIES_MAX = 500_000;
 
-    record Entry(String key, long bytes, Instant modified) {}
+    record Entry(String key, long bytes) {}
 
     /// Creates or replaces an object atomically and durably. It may also exist after a failure.
     void put(String key, byte[] content) throws IOException;

@@ -205,8 +205,7 @@ final class S3ObjectStore implements ObjectStore {
                                         .map(object ->
                                                 new Entry(
                                                         object.key().substring(root.length()),
-                                                        object.size(),
-                                                        object.lastModified()))
+                                                        object.size()))
                                         .sorted(Comparator.comparing(Entry::key))
                                         .toList());
         ObjectKeys.checkListing(prefix, entries.size());

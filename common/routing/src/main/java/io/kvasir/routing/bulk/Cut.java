@@ -8,17 +8,10 @@ import io.kvasir.proto.internal.v1.CutResponse;
 /// @param closed no further change can commit at or below this version
 /// @param present the log up to this position has every change committed up to `closed`
 /// @param since the earliest position from which the log can be read
-/// @param oldImages whether the log is recording old images
 /// @param frozen whether the table is deleted, and the log up to `present` has its last write
-public record Cut(
-        KeyRange range, long closed, long present, long since, boolean oldImages, boolean frozen) {
+public record Cut(KeyRange range, long closed, long present, long since, boolean frozen) {
     public static Cut fromWire(KeyRange range, CutResponse wire) {
         return new Cut(
-                range,
-                wire.getClosed(),
-                wire.getPresent(),
-                wire.getSince(),
-                wire.getOldImages(),
-                wire.getFrozen());
+                range, wire.getClosed(), wire.getPresent(), wire.getSince(), wire.getFrozen());
     }
 }
