@@ -110,32 +110,6 @@ public record ControlPlaneConfig(
         limits(replicationFactor, initialNodes, initialPartitions, elastic);
     }
 
-    /// A single member on ephemeral ports, for development and tests.
-    public static ControlPlaneConfig single(Path data, int replicationFactor, int initialNodes) {
-        return new ControlPlaneConfig(
-                "cp1",
-                "127.0.0.1",
-                0,
-                0,
-                0,
-                data,
-                List.of(),
-                replicationFactor,
-                initialNodes,
-                0,
-                Duration.ofSeconds(5),
-                Duration.ofMillis(300),
-                Duration.ofMillis(600),
-                ElasticLimits.DEFAULT,
-                Enforcement.OFF,
-                TlsConfig.OFF,
-                Optional.empty(),
-                Optional.empty(),
-                ZonePolicy.NONE,
-                false,
-                false);
-    }
-
     /// Reads the component's settings. The caller must reject unknown ones.
     ///
     /// @throws SettingsException if a setting is invalid

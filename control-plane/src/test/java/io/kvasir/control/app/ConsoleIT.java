@@ -84,7 +84,7 @@ class ConsoleIT {
     @Test
     void pageLoadsOnlySameOriginContentAndIndexLinksToIt() throws Exception {
         ControlPlane control =
-                opened(ControlPlane.start(ControlPlaneConfig.single(directory, 3, 3)));
+                opened(ControlPlane.start(ControlPlaneConfigs.single(directory, 3, 3)));
 
         assertThat(get(control, "/").body()).contains("href=\"/console\"");
         for (String path : List.of("/console", "/console/console.css", "/console/console.js")) {

@@ -2,6 +2,7 @@ package io.kvasir.control.app;
 
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
 import io.kvasir.control.capacity.Enforcement;
+import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
@@ -19,6 +20,32 @@ import java.util.stream.IntStream;
 /// Settings of control planes on loopback, for tests.
 final class ControlPlaneConfigs {
     private ControlPlaneConfigs() {}
+
+    /// A single member on ephemeral ports.
+    static ControlPlaneConfig single(Path data, int replicationFactor, int initialNodes) {
+        return new ControlPlaneConfig(
+                "cp1",
+                "127.0.0.1",
+                0,
+                0,
+                0,
+                data,
+                List.of(),
+                replicationFactor,
+                initialNodes,
+                0,
+                Duration.ofSeconds(5),
+                Duration.ofMillis(300),
+                Duration.ofMillis(600),
+                ElasticLimits.DEFAULT,
+                Enforcement.OFF,
+                TlsConfig.OFF,
+                Optional.empty(),
+                Optional.empty(),
+                ZonePolicy.NONE,
+                false,
+                false);
+    }
 
     static List<ControlPlaneConfig> three(Path directory) {
         List<Peer> peers = peers(3);

@@ -92,7 +92,7 @@ class ControlPlaneIT {
 
     @Test
     void tablesAreVisibleImmediatelyAndSurviveRestart() throws Exception {
-        ControlPlane first = start(ControlPlaneConfig.single(directory, 1, 1));
+        ControlPlane first = start(ControlPlaneConfigs.single(directory, 1, 1));
         Tables tables = new Tables(first.grpcAddress());
         Table created = tables.create("orders", "token");
         assertThat(created.getState()).isEqualTo(TableState.ACTIVE);
@@ -104,13 +104,13 @@ class ControlPlaneIT {
         assertThat(tables.list("customers", 1).getTablesList()).containsExactly("orders");
         first.close();
 
-        ControlPlane second = start(ControlPlaneConfig.single(directory, 1, 1));
+        ControlPlane second = start(ControlPlaneConfigs.single(directory, 1, 1));
         assertThat(new Tables(second.grpcAddress()).describe("orders")).isEqualTo(created);
     }
 
     @Test
     void badRequestsNameTheFieldAndTheLimit() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(directory, 1, 1));
+        ControlPlane control = start(ControlPlaneConfigs.single(directory, 1, 1));
         Tables tables = new Tables(control.grpcAddress());
 
         assertThat(failure(() -> tables.create("a", "")).message()).contains("at least 3");
@@ -125,7 +125,7 @@ class ControlPlaneIT {
 
     @Test
     void assignsPartitionsAndPublishesMapWithLeaders() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(directory, 3, 3));
+        ControlPlane control = start(ControlPlaneConfigs.single(directory, 3, 3));
         List<String> address = List.of(control.grpcAddress());
         List<MapUpdate> updates = watch(address);
         for (int i = 1; i <= 3; i++) {
@@ -150,7 +150,7 @@ class ControlPlaneIT {
 
     @Test
     void listsAnOperationAsSoonAsItsCommandHasReturned() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(directory, 3, 3));
+        ControlPlane control = start(ControlPlaneConfigs.single(directory, 3, 3));
         List<String> address = List.of(control.grpcAddress());
         Stream.of("n1", "n2", "n3").forEach(id -> node(address, id, "s1"));
         await().atMost(WAIT).until(() -> describe(address).getPartitionsCount() == 3);
@@ -184,7 +184,7 @@ class ControlPlaneIT {
 
     @Test
     void leaderReportDecidesWhetherFollowerIsLagging() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(directory, 3, 3));
+        ControlPlane control = start(ControlPlaneConfigs.single(directory, 3, 3));
         List<String> address = List.of(control.grpcAddress());
         List<FakeNode> nodes =
                 Stream.of("n1", "n2", "n3").map(id -> node(address, id, "s1")).toList();
@@ -209,7 +209,7 @@ class ControlPlaneIT {
 
     @Test
     void deletedTableDisappearsAndFreesNameAfterAllNodesDropIt() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(directory, 1, 1));
+        ControlPlane control = start(ControlPlaneConfigs.single(directory, 1, 1));
         List<String> address = List.of(control.grpcAddress());
         Tables tables = new Tables(control.grpcAddress());
         node(address, "n1", "s1");
@@ -236,7 +236,7 @@ class ControlPlaneIT {
     /// Partition ids repeat across clusters, so a foreign node would misapply assignments.
     @Test
     void streamChangeReturnsOnlyOnceThePartitionsHaveAppliedIt() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(directory, 1, 1));
+        ControlPlane control = start(ControlPlaneConfigs.single(directory, 1, 1));
         FakeNode node = node(List.of(control.grpcAddress()), "n1", "s1");
         new Tables(control.grpcAddress()).create("orders", "");
         ManagedChannel channel =
@@ -266,7 +266,7 @@ class ControlPlaneIT {
 
     @Test
     void rejectsNodeOfAnotherClusterOrOlderBuild() throws Exception {
-        ControlPlane control = start(ControlPlaneConfig.single(directory, 1, 1));
+        ControlPlane control = start(ControlPlaneConfigs.single(directory, 1, 1));
         List<String> address = List.of(control.grpcAddress());
         await().atMost(WAIT).until(() -> describe(address).getLevel() == Level.OF_BUILD.value());
         HeartbeatRequest own =
@@ -313,7 +313,7 @@ class ControlPlaneIT {
 
     @Test
     void wipedNodeIsRemovedFromGroupsBeforeRejoining() throws Exception {
-        ControlPlaneConfig config = ControlPlaneConfig.single(directory, 3, 3);
+        ControlPlaneConfig config = ControlPlaneConfigs.single(directory, 3, 3);
         ControlPlane control =
                 start(ControlPlaneConfigs.withDeadAfter(config, Duration.ofMillis(500)));
         List<String> address = List.of(control.grpcAddress());

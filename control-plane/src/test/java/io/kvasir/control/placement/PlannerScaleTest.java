@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
+import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
@@ -127,7 +128,8 @@ class PlannerScaleTest {
                                 SPLIT_WRITE_UNITS,
                                 Duration.ofSeconds(20),
                                 Duration.ofMinutes(5),
-                                snapshot.state().nodes().size()));
+                                snapshot.state().nodes().size(),
+                                MergeLimits.DEFAULT));
         long bytes = threads.getCurrentThreadAllocatedBytes();
         long cpu = threads.getCurrentThreadCpuTime();
         Plan plan = Planner.plan(snapshot, limits, new Random(7));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.control.health.NodeCapacity;
 import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ElasticLimits;
+import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
@@ -44,7 +45,8 @@ class SplitForLoadTest {
                                 splitWriteUnits,
                                 Duration.ofSeconds(20),
                                 Duration.ofMinutes(5),
-                                8));
+                                8,
+                                MergeLimits.DEFAULT));
         return Planner.plan(cluster.snapshot(), limits, new Random(7));
     }
 

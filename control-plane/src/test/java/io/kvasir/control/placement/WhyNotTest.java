@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
+import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
@@ -101,7 +102,8 @@ class WhyNotTest {
                                 1_000,
                                 Duration.ofSeconds(20),
                                 Duration.ofDays(1),
-                                8));
+                                8,
+                                MergeLimits.DEFAULT));
         Plan plan = Planner.plan(snapshot, limits, new Random(7));
         return PlanExplainer.of(
                 snapshot,

@@ -90,18 +90,6 @@ public record SplitManifest(
         rulesBefore = Collections.unmodifiableSequencedMap(new TreeMap<>(rulesBefore));
     }
 
-    /// Creates the manifest of a split after which the parent has changed no rules.
-    public SplitManifest(
-            PartitionId child,
-            KeyRange range,
-            List<Member> peers,
-            LogPosition at,
-            long locks,
-            List<Integer> droppedSince,
-            Phase phase) {
-        this(child, range, peers, at, locks, 0, droppedSince, new TreeMap<>(), phase);
-    }
-
     public boolean isPending() {
         return phase != Phase.DONE;
     }

@@ -85,7 +85,8 @@ class LeadershipReconcilingTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        released));
+                        released,
+                        new LinkedHashMap<>()));
         return new Reconciler(SELF).plan(desired, 0, held(role, new LinkedHashMap<>()));
     }
 
@@ -128,7 +129,11 @@ class LeadershipReconcilingTest {
                         ALL,
                         List.of(),
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        /* released= */ false,
+                        new LinkedHashMap<>()));
         return new Reconciler(SELF).plan(desired, 0, new LinkedHashMap<>());
     }
 
@@ -146,7 +151,11 @@ class LeadershipReconcilingTest {
                         ALL,
                         List.of(),
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        /* released= */ false,
+                        new LinkedHashMap<>()));
         return new Reconciler(SELF).plan(desired, 0, held(Role.LEADER, followers));
     }
 

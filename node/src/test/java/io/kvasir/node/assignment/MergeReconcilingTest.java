@@ -140,7 +140,8 @@ class MergeReconcilingTest {
                 Optional.empty(),
                 Optional.ofNullable(merge),
                 Optional.ofNullable(unseal),
-                /* released= */ false);
+                /* released= */ false,
+                new LinkedHashMap<>());
     }
 
     private static PartitionState state(Optional<Merging> merging) {

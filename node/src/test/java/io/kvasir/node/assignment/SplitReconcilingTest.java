@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -120,7 +121,8 @@ class SplitReconcilingTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        /* released= */ true);
+                        /* released= */ true,
+                        new LinkedHashMap<>());
         PartitionState state = PartitionState.initial(PARENT, Epoch.FIRST, KeyRange.ALL);
         assertThat(plan(List.of(wanted), held(state, following())))
                 .containsExactly(new Action.Remove(PARENT));
@@ -158,12 +160,24 @@ class SplitReconcilingTest {
                 List.of(A, B, C),
                 List.of(),
                 split,
-                Optional.ofNullable(origin));
+                Optional.ofNullable(origin),
+                Optional.empty(),
+                Optional.empty(),
+                /* released= */ false,
+                new LinkedHashMap<>());
     }
 
     private static SplitManifest manifest(Phase phase) {
         return new SplitManifest(
-                CHILD, RIGHT, ThreeMembers.ALL, new LogPosition(1, 5), 0, List.of(), phase);
+                CHILD,
+                RIGHT,
+                ThreeMembers.ALL,
+                new LogPosition(1, 5),
+                0,
+                0,
+                List.of(),
+                new TreeMap<>(),
+                phase);
     }
 
     private static ReplicaStatus forgotten() {

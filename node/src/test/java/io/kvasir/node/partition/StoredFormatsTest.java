@@ -34,6 +34,7 @@ import io.kvasir.replication.LogPosition;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// Byte-exact tests of the store and log formats, which every later version must be able to read.
@@ -217,7 +218,9 @@ class StoredFormatsTest {
                         MemoryReplica.PEERS,
                         new LogPosition(2, 9),
                         1,
+                        0,
                         List.of(5),
+                        new TreeMap<>(),
                         Phase.SEED);
         assertPut(
                 first.mutation(),

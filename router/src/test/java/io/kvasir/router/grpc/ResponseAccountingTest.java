@@ -33,6 +33,7 @@ import io.kvasir.routing.request.ReplyInfo;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.rpc.RpcServer;
+import io.kvasir.runtime.tls.PortTls;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +68,8 @@ class ResponseAccountingTest {
                             new CountHandled(),
                             new ResponseAccounting(unsent, network::disconnect)),
                     DataService.NEVER_BLOCKING,
-                    Duration.ZERO);
+                    Duration.ZERO,
+                    PortTls.OFF);
     private final ManagedChannel slow = connect();
     private final ManagedChannel healthy = connect();
 

@@ -79,26 +79,6 @@ public final class RpcServer implements AutoCloseable {
             List<BindableService> services,
             List<ServerInterceptor> interceptors,
             Set<String> neverBlocking,
-            Duration connectionAge) {
-        return start(
-                threads,
-                host,
-                port,
-                services,
-                interceptors,
-                neverBlocking,
-                connectionAge,
-                PortTls.OFF);
-    }
-
-    /// Starts a server on shared network threads, with TLS.
-    public static RpcServer start(
-            NetworkThreads threads,
-            String host,
-            int port,
-            List<BindableService> services,
-            List<ServerInterceptor> interceptors,
-            Set<String> neverBlocking,
             Duration connectionAge,
             PortTls tls) {
         NettyServerBuilder builder =

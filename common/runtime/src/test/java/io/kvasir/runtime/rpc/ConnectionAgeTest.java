@@ -15,6 +15,7 @@ import io.grpc.stub.StreamObserver;
 import io.kvasir.proto.v1.ListTablesRequest;
 import io.kvasir.proto.v1.ListTablesResponse;
 import io.kvasir.proto.v1.TablesGrpc;
+import io.kvasir.runtime.tls.PortTls;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,8 @@ class ConnectionAgeTest {
                     List.of(() -> ServerInterceptors.intercept(new Tables(), new Addresses())),
                     List.of(),
                     Set.of(),
-                    Duration.ofMillis(100));
+                    Duration.ofMillis(100),
+                    PortTls.OFF);
     private final ManagedChannel channel =
             NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
 

@@ -40,28 +40,6 @@ public record ElasticLimits(
                     8,
                     MergeLimits.DEFAULT);
 
-    /// Uses the default merge limits.
-    public ElasticLimits(
-            boolean automaticSplit,
-            boolean automaticBalance,
-            long splitBytes,
-            double splitReadUnits,
-            double splitWriteUnits,
-            Duration splitSettle,
-            Duration repairAfter,
-            int movesMax) {
-        this(
-                automaticSplit,
-                automaticBalance,
-                splitBytes,
-                splitReadUnits,
-                splitWriteUnits,
-                splitSettle,
-                repairAfter,
-                movesMax,
-                MergeLimits.DEFAULT);
-    }
-
     ElasticLimits withLoadThresholdsTimes(double factor) {
         return new ElasticLimits(
                 automaticSplit,

@@ -77,7 +77,9 @@ class RangeDataTest {
                         MemoryReplica.PEERS,
                         whole.applied(),
                         0,
+                        0,
                         List.of(),
+                        new TreeMap<>(),
                         SplitManifest.Phase.SEED);
         write(Splits.seed(whole, split));
         assertThat(store.keySet()).containsExactlyInAnyOrderElementsOf(besides(HIGH));

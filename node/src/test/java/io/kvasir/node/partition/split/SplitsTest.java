@@ -99,7 +99,9 @@ class SplitsTest {
                             PEERS,
                             new LogPosition(1, i),
                             0,
+                            0,
                             List.of(),
+                            new TreeMap<>(),
                             Phase.DONE);
             state = state.with(done);
         }
