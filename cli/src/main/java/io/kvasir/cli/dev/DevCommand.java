@@ -345,7 +345,7 @@ public final class DevCommand implements Callable<Integer> {
         LocalCluster first = cluster(directory, ports);
         LocalRegions regions = trial.prepare(directory, ports);
         configure(regions, ports);
-        StorageNode.Hooks hooks = StorageNode.Hooks.withIndexLag(lag.orElse(Duration.ZERO));
+        StorageNode.Hooks hooks = StorageNode.Hooks.NONE.withIndexLag(lag.orElse(Duration.ZERO));
         RunningRegions running =
                 RunningRegions.start(
                         regions,

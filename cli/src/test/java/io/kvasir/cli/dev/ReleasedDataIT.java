@@ -166,7 +166,7 @@ class ReleasedDataIT {
         LocalCluster cluster = movedHere();
         setClocks(AFTER_RELEASE);
         StorageNode.Hooks hooks =
-                StorageNode.Hooks.withClock(() -> Instant.now().plus(clockOffset));
+                StorageNode.Hooks.NONE.withWallClock(() -> Instant.now().plus(clockOffset));
         Server<NodeConfig> node =
                 new Server<>(
                         "node",

@@ -24,11 +24,11 @@ final class StepGate {
         }
 
         StorageNode.Hooks hooks() {
-            return new StorageNode.Hooks(
-                    (reached, parent) -> reached(this, reached),
-                    (reached, partition) -> reached(this, reached),
-                    (reached, partition) -> reached(this, reached),
-                    /* losesMemory= */ true);
+            return StorageNode.Hooks.NONE
+                    .withSplitSteps((reached, parent) -> reached(this, reached))
+                    .withMergeSteps((reached, partition) -> reached(this, reached))
+                    .withMoveSteps((reached, partition) -> reached(this, reached))
+                    .withLosesMemory(true);
         }
 
         boolean isCrashed() {

@@ -65,7 +65,7 @@ public final class InProcessServers implements Servers {
         parts.add(() -> library.exceptionally(_ -> null).join());
         ControlPlane control = parts.add(ControlPlane.start(controlPlane(directory, controlPlane)));
         NodeConfig nodeConfig = node(directory, control);
-        StorageNode.Hooks hooks = StorageNode.Hooks.withIndexLag(indexLag);
+        StorageNode.Hooks hooks = StorageNode.Hooks.NONE.withIndexLag(indexLag);
         CompletableFuture<StorageNode> starting =
                 library.thenApplyAsync(
                         _ -> StorageNode.start(nodeConfig, ProcessEnd::inDoubt, hooks), OWN_THREAD);

@@ -61,6 +61,7 @@ import io.kvasir.runtime.trace.GrpcTracing;
 import io.kvasir.runtime.trace.Tracing;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -163,6 +164,7 @@ public final class StorageNode implements AutoCloseable {
     /// @param forgotten how long an unassigned replica waits for a leader before it is removed
     /// @param wallClock replaces the system clock
     /// @param indexLag delays each change on its way to a global secondary index
+    @RecordBuilder
     public record Hooks(
             SplitSteps splitSteps,
             MergeSteps mergeSteps,
@@ -170,54 +172,17 @@ public final class StorageNode implements AutoCloseable {
             boolean losesMemory,
             Duration forgotten,
             InstantSource wallClock,
-            Duration indexLag) {
-        static final Hooks NONE = withClock(InstantSource.system());
-
-        public static Hooks withClock(InstantSource wallClock) {
-            return new Hooks(
-                    SplitSteps.NONE,
-                    MergeSteps.NONE,
-                    MoveSteps.NONE,
-                    false,
-                    Reconciler.FORGOTTEN,
-                    wallClock,
-                    Duration.ZERO);
-        }
-
-        public static Hooks withIndexLag(Duration lag) {
-            return new Hooks(
-                    SplitSteps.NONE,
-                    MergeSteps.NONE,
-                    MoveSteps.NONE,
-                    false,
-                    Reconciler.FORGOTTEN,
-                    InstantSource.system(),
-                    lag);
-        }
-
-        public Hooks(
-                SplitSteps splitSteps,
-                MergeSteps mergeSteps,
-                MoveSteps moveSteps,
-                boolean losesMemory,
-                Duration forgotten) {
-            this(
-                    splitSteps,
-                    mergeSteps,
-                    moveSteps,
-                    losesMemory,
-                    forgotten,
-                    InstantSource.system(),
-                    Duration.ZERO);
-        }
-
-        public Hooks(
-                SplitSteps splitSteps,
-                MergeSteps mergeSteps,
-                MoveSteps moveSteps,
-                boolean losesMemory) {
-            this(splitSteps, mergeSteps, moveSteps, losesMemory, Reconciler.FORGOTTEN);
-        }
+            Duration indexLag)
+            implements StorageNodeHooksBuilder.With {
+        public static final Hooks NONE =
+                new Hooks(
+                        SplitSteps.NONE,
+                        MergeSteps.NONE,
+                        MoveSteps.NONE,
+                        false,
+                        Reconciler.FORGOTTEN,
+                        InstantSource.system(),
+                        Duration.ZERO);
     }
 
     private StorageNode(NodeConfig config, FaultHandler faults, Hooks hooks, DiskSpace disk) {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.node.replica.MergeSteps;
-import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.SplitSteps;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.KeysRead;
@@ -42,7 +40,7 @@ class AwaitedChildIT {
         for (String name : ALL) {
             HeldSplit split = new HeldSplit(SplitSteps.Step.SEEDED);
             splits.put(name, split);
-            nodes.start(name, new StorageNode.Hooks(split, MergeSteps.NONE, MoveSteps.NONE, true));
+            nodes.start(name, StorageNode.Hooks.NONE.withSplitSteps(split).withLosesMemory(true));
         }
     }
 

@@ -8,7 +8,6 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.replica.MergeSteps;
 import io.kvasir.node.replica.MergeSteps.Step;
-import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.SplitSteps;
 import io.kvasir.node.store.Mutation;
@@ -278,7 +277,11 @@ class MergeIT {
 
     /// Shortens the time until a leaderless replica of the merged partition is removed.
     private static StorageNode.Hooks hooks(SplitSteps splits, MergeSteps merges) {
-        return new StorageNode.Hooks(splits, merges, MoveSteps.NONE, true, FORGOTTEN);
+        return StorageNode.Hooks.NONE
+                .withSplitSteps(splits)
+                .withMergeSteps(merges)
+                .withLosesMemory(true)
+                .withForgotten(FORGOTTEN);
     }
 
     @Test
