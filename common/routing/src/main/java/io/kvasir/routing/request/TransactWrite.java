@@ -1,6 +1,9 @@
 package io.kvasir.routing.request;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.table.ItemKeys;
+import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import java.util.List;
 
@@ -26,6 +29,18 @@ public record TransactWrite(List<Action> actions, String clientRequestToken)
                 case Update update -> update.request().table();
                 case Delete delete -> delete.request().table();
                 case Check check -> check.table();
+            };
+        }
+
+        /// Returns the global key of the action's item.
+        ///
+        /// @throws io.kvasir.model.error.InvalidArgumentException if the key does not fit the table
+        default Bytes globalKey(Table table) {
+            return switch (this) {
+                case Put put -> ItemKeys.ofItem(table, put.request().item().item());
+                case Update update -> ItemKeys.ofKey(table, update.request().key());
+                case Delete delete -> ItemKeys.ofKey(table, delete.request().key());
+                case Check check -> ItemKeys.ofKey(table, check.key());
             };
         }
     }

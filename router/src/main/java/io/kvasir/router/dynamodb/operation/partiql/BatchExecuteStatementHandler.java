@@ -215,7 +215,7 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
 
     private Ready write(Statement statement, Table table, Structure given) {
         Action action = Statements.action(statement, table, given);
-        Bytes key = Statements.checked(() -> key(table, action));
+        Bytes key = Statements.checked(() -> action.globalKey(table));
         return new Ready(
                 Optional.of(key),
                 by -> {
@@ -223,15 +223,6 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
                             Statements.write(core.items(), action, by);
                     return () -> outcome(table.name().value(), action, writing);
                 });
-    }
-
-    private static Bytes key(Table table, Action action) {
-        return switch (action) {
-            case Action.Put put -> ItemKeys.ofItem(table, put.request().item().item());
-            case Action.Update update -> ItemKeys.ofKey(table, update.request().key());
-            case Action.Delete delete -> ItemKeys.ofKey(table, delete.request().key());
-            case Action.Check check -> ItemKeys.ofKey(table, check.key());
-        };
     }
 
     private static Outcome outcome(

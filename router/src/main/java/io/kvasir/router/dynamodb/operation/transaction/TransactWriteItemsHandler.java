@@ -1,10 +1,8 @@
 package io.kvasir.router.dynamodb.operation.transaction;
 
-import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
-import io.kvasir.model.table.ItemKeys;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableUnits;
@@ -157,7 +155,7 @@ record TransactWriteItemsHandler(Core core) implements Operation.Handler<byte[]>
             Table table = tables.get(i);
             Action action = actions.get(i);
             faults.check(() -> {
-                key(table, action);
+                action.globalKey(table);
                 requireKeysUntouched(table, action);
             });
         }
@@ -168,15 +166,6 @@ record TransactWriteItemsHandler(Core core) implements Operation.Handler<byte[]>
         if (action instanceof Action.Update update) {
             core.expressions().requireKeysUntouched(update.request(), table);
         }
-    }
-
-    private static Bytes key(Table table, Action action) {
-        return switch (action) {
-            case Action.Put put -> ItemKeys.ofItem(table, put.request().item().item());
-            case Action.Update update -> ItemKeys.ofKey(table, update.request().key());
-            case Action.Delete delete -> ItemKeys.ofKey(table, delete.request().key());
-            case Action.Check check -> ItemKeys.ofKey(table, check.key());
-        };
     }
 
     private Action action(Structure item, boolean collectionBytes) {
