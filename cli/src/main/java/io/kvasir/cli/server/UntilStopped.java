@@ -37,7 +37,7 @@ public final class UntilStopped {
     }
 
     /// Blocks the hook, because the JVM exits as soon as its hooks return.
-    private static void awaitQuietly(CountDownLatch done) {
+    static void awaitQuietly(CountDownLatch done) {
         try {
             done.await();
         } catch (InterruptedException e) {

@@ -2,6 +2,7 @@ package io.kvasir.cli.stream;
 
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
+import io.kvasir.cli.server.ShutdownHook;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.Changes;
 import io.kvasir.client.ItemChange;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,8 +59,10 @@ public final class TailCommand implements Callable<Integer> {
     public Integer call() {
         Watch watch = StartPosition.of(table, from, Instant.now());
         try (KvasirClient client = connection.open();
-                Changes changes = client.changes(watch)) {
-            follow(changes);
+                Changes changes = client.changes(watch);
+                // Ctrl-C ends the loop, which still prints the position to resume from.
+                var _ = new ShutdownHook(changes::close)) {
+            print(changes);
             return 0;
         } catch (KvasirException e) {
             if (e.code() != ErrorCode.PRECONDITION_FAILED) {
@@ -77,25 +79,6 @@ public final class TailCommand implements Callable<Integer> {
         }
     }
 
-    /// Ctrl-C ends the loop, which still prints the position to resume from.
-    private void follow(Changes changes) {
-        CountDownLatch done = new CountDownLatch(1);
-        Thread stop =
-                Thread.ofPlatform()
-                        .name("shutdown")
-                        .unstarted(() -> {
-                            changes.close();
-                            awaitQuietly(done);
-                        });
-        Runtime.getRuntime().addShutdownHook(stop);
-        try {
-            print(changes);
-        } finally {
-            done.countDown();
-            forget(stop);
-        }
-    }
-
     private void print(Changes changes) {
         ChangePrinter printer = new ChangePrinter(screen, output);
         long left = limit == null ? Long.MAX_VALUE : limit;
@@ -106,21 +89,5 @@ public final class TailCommand implements Callable<Integer> {
             left -= next.size();
         }
         screen.err().println("go on with: --from " + changes.position());
-    }
-
-    private static void forget(Thread stop) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(stop);
-        } catch (IllegalStateException ending) {
-            // The hook is already running.
-        }
-    }
-
-    private static void awaitQuietly(CountDownLatch done) {
-        try {
-            done.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.kvasir.cli.trigger;
 
 import io.kvasir.cli.option.ClientSecurity;
 import io.kvasir.cli.option.Connection;
+import io.kvasir.cli.server.ShutdownHook;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.AccessDeniedException;
 import io.kvasir.client.ChangeGroup;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -158,16 +158,13 @@ public final class RunCommand implements Callable<Integer> {
         requireWithin("--attempts", attempts, 1000);
         Duration limit = duration("--time-limit", limitSeconds);
         Duration pause = duration("--pause", pauseSeconds);
-        CountDownLatch ended = new CountDownLatch(1);
-        Thread requested = endWithProcess(Thread.currentThread(), ended);
-        try (Closing parts = new Closing()) {
+        // An interrupted command releases its leases before the process exits.
+        try (var _ = new ShutdownHook(Thread.currentThread()::interrupt);
+                Closing parts = new Closing()) {
             Target target = target(limit, parts);
             KvasirClient client = parts.add(connection.open());
             run(client, client.describeTable(table), target, pause);
             return 0;
-        } finally {
-            ended.countDown();
-            forget(requested);
         }
     }
 
@@ -194,32 +191,6 @@ public final class RunCommand implements Callable<Integer> {
                     option + " is " + seconds + " s; it must be above 0 and at most a day");
         }
         return Duration.ofMillis(Math.max(1, (long) (seconds * MILLIS)));
-    }
-
-    /// On Ctrl-C or SIGTERM, interrupts the command and lets it release its leases before the
-    /// process exits.
-    private static Thread endWithProcess(Thread running, CountDownLatch ended) {
-        Thread requested =
-                Thread.ofPlatform()
-                        .name("shutdown")
-                        .unstarted(() -> {
-                            running.interrupt();
-                            try {
-                                ended.await();
-                            } catch (InterruptedException e) {
-                                Thread.currentThread().interrupt();
-                            }
-                        });
-        Runtime.getRuntime().addShutdownHook(requested);
-        return requested;
-    }
-
-    private static void forget(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            // The process is exiting, and the hook is already running.
-        }
     }
 
     private void run(KvasirClient client, TableDescription described, Target target, Duration pause)
