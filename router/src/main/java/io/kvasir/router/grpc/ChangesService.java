@@ -2,8 +2,8 @@ package io.kvasir.router.grpc;
 
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
@@ -16,6 +16,7 @@ import io.kvasir.proto.v1.ChangesGrpc;
 import io.kvasir.proto.v1.WatchRequest;
 import io.kvasir.streams.watch.TableWatch;
 import io.kvasir.streams.watch.TableWatches;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,14 +49,11 @@ public final class ChangesService implements BindableService, AutoCloseable {
                                 ChangesGrpc.getWatchMethod().getRequestMarshaller(),
                                 ProtoUtils.marshaller(RawWatchResponse.getDefaultInstance()))
                         .build();
-        return ServerServiceDefinition.builder(
-                        ServiceDescriptor.newBuilder(ChangesGrpc.SERVICE_NAME)
-                                .setSchemaDescriptor(
-                                        ChangesGrpc.getServiceDescriptor().getSchemaDescriptor())
-                                .addMethod(method)
-                                .build())
-                .addMethod(method, ServerCalls.asyncServerStreamingCall(this::watch))
-                .build();
+        return ServiceMethods.replacing(
+                ChangesGrpc.getServiceDescriptor(),
+                List.of(
+                        ServerMethodDefinition.create(
+                                method, ServerCalls.asyncServerStreamingCall(this::watch))));
     }
 
     private void watch(WatchRequest request, StreamObserver<RawWatchResponse> observer) {

@@ -1,33 +1,21 @@
 package io.kvasir.router.grpc;
 
-import io.grpc.MethodDescriptor;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
-import io.kvasir.proto.v1.ChangeNodeRequest;
 import io.kvasir.proto.v1.ClusterGrpc;
-import io.kvasir.proto.v1.DescribeClusterRequest;
-import io.kvasir.proto.v1.DescribeClusterResponse;
-import io.kvasir.proto.v1.ListOperationsRequest;
-import io.kvasir.proto.v1.ListOperationsResponse;
 import io.kvasir.proto.v1.MapUpdate;
-import io.kvasir.proto.v1.MergePartitionsRequest;
-import io.kvasir.proto.v1.MovePartitionRequest;
-import io.kvasir.proto.v1.OperationResponse;
-import io.kvasir.proto.v1.SplitPartitionRequest;
-import io.kvasir.proto.v1.TransferLeaderRequest;
-import io.kvasir.proto.v1.WatchMapRequest;
 import io.kvasir.routing.RoutingCore;
-import io.kvasir.routing.control.AdminMethods;
 import io.kvasir.routing.map.ClusterMap;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The `kvasir.v1.Cluster` service. It forwards requests to the control plane's leader, but serves
 /// the map from the router's cache, so direct clients put no load on the control plane.
-public final class ClusterService extends ClusterGrpc.ClusterImplBase {
+public final class ClusterService implements BindableService {
     private static final int WATCHES_MAX = 1024;
 
     private final RoutingCore core;
@@ -40,57 +28,20 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     @Override
-    public void describeCluster(
-            DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> observer) {
-        pass(ClusterGrpc.getDescribeClusterMethod(), request, observer);
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), dispatcher)
+                .forwarded(ClusterGrpc.getDescribeClusterMethod(), core)
+                .forwarded(ClusterGrpc.getSplitPartitionMethod(), core)
+                .forwarded(ClusterGrpc.getMergePartitionsMethod(), core)
+                .forwarded(ClusterGrpc.getMovePartitionMethod(), core)
+                .forwarded(ClusterGrpc.getTransferLeaderMethod(), core)
+                .forwarded(ClusterGrpc.getChangeNodeMethod(), core)
+                .forwarded(ClusterGrpc.getListOperationsMethod(), core)
+                .streaming(ClusterGrpc.getWatchMapMethod(), (_, observer) -> watchMap(observer))
+                .build();
     }
 
-    @Override
-    public void splitPartition(
-            SplitPartitionRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getSplitPartitionMethod(), request, observer);
-    }
-
-    @Override
-    public void mergePartitions(
-            MergePartitionsRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getMergePartitionsMethod(), request, observer);
-    }
-
-    @Override
-    public void movePartition(
-            MovePartitionRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getMovePartitionMethod(), request, observer);
-    }
-
-    @Override
-    public void transferLeader(
-            TransferLeaderRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getTransferLeaderMethod(), request, observer);
-    }
-
-    @Override
-    public void changeNode(ChangeNodeRequest request, StreamObserver<OperationResponse> observer) {
-        pass(ClusterGrpc.getChangeNodeMethod(), request, observer);
-    }
-
-    @Override
-    public void listOperations(
-            ListOperationsRequest request, StreamObserver<ListOperationsResponse> observer) {
-        pass(ClusterGrpc.getListOperationsMethod(), request, observer);
-    }
-
-    private <Q, R> void pass(MethodDescriptor<Q, R> method, Q request, StreamObserver<R> observer) {
-        String name = Objects.requireNonNull(method.getBareMethodName());
-        boolean write = AdminMethods.isWrite(method);
-        dispatcher.dispatch(
-                name,
-                observer,
-                caller -> core.controlPlane().call(method, request, write, caller.deadline()));
-    }
-
-    @Override
-    public void watchMap(WatchMapRequest request, StreamObserver<MapUpdate> observer) {
+    private void watchMap(StreamObserver<MapUpdate> observer) {
         if (watches.incrementAndGet() > WATCHES_MAX) {
             watches.decrementAndGet();
             observer.onError(

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.BindableService;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
@@ -64,7 +63,7 @@ public final class DataService implements BindableService, AutoCloseable {
                                                 RawExchangeReplies.getDefaultInstance()))
                                 .build(),
                         ServerCalls.asyncBidiStreamingCall(exchanges::begin)));
-        return definition(methods);
+        return ServiceMethods.replacing(DataGrpc.getServiceDescriptor(), methods);
     }
 
     private <Q, W extends Message> ServerMethodDefinition<Q, W> unary(DataMethod<Q, ?, W> method) {
@@ -76,17 +75,5 @@ public final class DataService implements BindableService, AutoCloseable {
                                 observer,
                                 caller -> method.rawHandler().handle(backend, request, caller),
                                 failure -> method.failureResponse().apply(request, failure))));
-    }
-
-    private static ServerServiceDefinition definition(List<ServerMethodDefinition<?, ?>> methods) {
-        ServiceDescriptor generated = DataGrpc.getServiceDescriptor();
-        ServiceDescriptor.Builder descriptor =
-                ServiceDescriptor.newBuilder(generated.getName())
-                        .setSchemaDescriptor(generated.getSchemaDescriptor());
-        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-        ServerServiceDefinition.Builder definition =
-                ServerServiceDefinition.builder(descriptor.build());
-        methods.forEach(definition::addMethod);
-        return definition.build();
     }
 }

@@ -8,7 +8,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.kvasir.proto.Errors;
@@ -35,14 +34,7 @@ public final class ErrorStatusAdapter {
     private static ServerServiceDefinition of(ServerServiceDefinition service) {
         List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
         service.getMethods().forEach(method -> methods.add(of(method)));
-        ServiceDescriptor.Builder descriptor =
-                ServiceDescriptor.newBuilder(service.getServiceDescriptor().getName())
-                        .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
-        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-        ServerServiceDefinition.Builder definition =
-                ServerServiceDefinition.builder(descriptor.build());
-        methods.forEach(definition::addMethod);
-        return definition.build();
+        return ServiceMethods.replacing(service.getServiceDescriptor(), methods);
     }
 
     private static <Q, R> ServerMethodDefinition<Incoming<Q>, R> of(

@@ -1,6 +1,7 @@
 package io.kvasir.router.grpc;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.kvasir.jobs.region.GlobalTables;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.Table;
@@ -21,7 +22,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /// The `kvasir.v1.Regions` service.
-public final class RegionsService extends RegionsGrpc.RegionsImplBase {
+public final class RegionsService implements BindableService {
     private final GlobalTables global;
     private final StrongTables strong;
     private final TableAdmin tables;
@@ -43,65 +44,51 @@ public final class RegionsService extends RegionsGrpc.RegionsImplBase {
     }
 
     @Override
-    public void addReplica(AddReplicaRequest request, StreamObserver<ReplicasResponse> observer) {
-        dispatcher.dispatchBlocking(
-                "AddReplica",
-                observer,
-                caller -> {
-                    TableName name = new TableName(request.getTable());
-                    List<String> regions = request.getRegionsList();
-                    return response(
-                            request.getStrong()
-                                    ? strong.add(name, regions, List.of(), caller)
-                                    : global.addReplica(name, only(regions)),
-                            GlobalTables::replicas);
-                });
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(RegionsGrpc.getServiceDescriptor(), dispatcher)
+                .blocking(RegionsGrpc.getAddReplicaMethod(), this::addReplica)
+                .blocking(RegionsGrpc.getRemoveReplicaMethod(), this::removeReplica)
+                .blocking(RegionsGrpc.getListReplicasMethod(), this::listReplicas)
+                .blocking(
+                        RegionsGrpc.getCheckReplicasMethod(),
+                        (request, _) -> checkReplicas(request))
+                .build();
     }
 
-    @Override
-    public void removeReplica(
-            RemoveReplicaRequest request, StreamObserver<ReplicasResponse> observer) {
-        dispatcher.dispatchBlocking(
-                "RemoveReplica",
-                observer,
-                caller -> {
-                    Table table = described(request.getTable(), caller);
-                    List<String> regions = request.getRegionsList();
-                    return response(
-                            isStrong(table)
-                                    ? strong.remove(table.name(), regions, caller)
-                                    : global.removeReplica(
-                                            table.name(), only(regions), request.getForce()),
-                            GlobalTables::replicas);
-                });
+    private ReplicasResponse addReplica(AddReplicaRequest request, Caller caller) {
+        TableName name = new TableName(request.getTable());
+        List<String> regions = request.getRegionsList();
+        return response(
+                request.getStrong()
+                        ? strong.add(name, regions, List.of(), caller)
+                        : global.addReplica(name, only(regions)),
+                GlobalTables::replicas);
     }
 
-    @Override
-    public void listReplicas(
-            ListReplicasRequest request, StreamObserver<ReplicasResponse> observer) {
-        dispatcher.dispatchBlocking(
-                "ListReplicas",
-                observer,
-                caller -> response(described(request.getTable(), caller), global::status));
+    private ReplicasResponse removeReplica(RemoveReplicaRequest request, Caller caller) {
+        Table table = described(request.getTable(), caller);
+        List<String> regions = request.getRegionsList();
+        return response(
+                isStrong(table)
+                        ? strong.remove(table.name(), regions, caller)
+                        : global.removeReplica(table.name(), only(regions), request.getForce()),
+                GlobalTables::replicas);
     }
 
-    @Override
-    public void checkReplicas(
-            CheckReplicasRequest request, StreamObserver<CheckReplicasResponse> observer) {
-        dispatcher.dispatchBlocking(
-                "CheckReplicas",
-                observer,
-                _ -> {
-                    if (tables.cached(new TableName(request.getTable()))
-                            .filter(RegionsService::isStrong)
-                            .isPresent()) {
-                        throw new InvalidArgumentException(
-                                "table "
-                                        + request.getTable()
-                                        + " is strongly consistent, so its regions share their items and there is nothing to compare");
-                    }
-                    return global.check(request);
-                });
+    private ReplicasResponse listReplicas(ListReplicasRequest request, Caller caller) {
+        return response(described(request.getTable(), caller), global::status);
+    }
+
+    private CheckReplicasResponse checkReplicas(CheckReplicasRequest request) {
+        if (tables.cached(new TableName(request.getTable()))
+                .filter(RegionsService::isStrong)
+                .isPresent()) {
+            throw new InvalidArgumentException(
+                    "table "
+                            + request.getTable()
+                            + " is strongly consistent, so its regions share their items and there is nothing to compare");
+        }
+        return global.check(request);
     }
 
     private Table described(String name, Caller caller) {

@@ -1,7 +1,8 @@
 package io.kvasir.router.grpc;
 
+import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.jobs.region.GlobalTables;
 import io.kvasir.model.table.JobTable;
@@ -27,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// The `kvasir.v1.Tables` service. It forwards requests to the control plane's leader and updates
 /// the cached map from each response immediately.
-public final class TablesService extends TablesGrpc.TablesImplBase {
+public final class TablesService implements BindableService {
     private final RoutingCore core;
     private final GlobalTables global;
     private final CallDispatcher dispatcher;
@@ -45,75 +46,57 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
     }
 
     @Override
-    public void createTable(CreateTableRequest request, StreamObserver<TableResponse> observer) {
-        dispatcher.dispatch(
-                "CreateTable",
-                observer,
-                caller -> {
-                    JobTable.requireOther(new TableName(request.getTable()));
-                    if (request.getSettings().hasResourcePolicy()) {
-                        validate(request.getSettings().getResourcePolicy(), false);
-                    }
-                    return forward(TablesGrpc.getCreateTableMethod(), request, caller)
-                            .thenApply(this::withWarnings);
-                });
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(TablesGrpc.getServiceDescriptor(), dispatcher)
+                .async(TablesGrpc.getCreateTableMethod(), this::createTable)
+                .async(TablesGrpc.getUpdateTableMethod(), this::updateTable)
+                .async(TablesGrpc.getDescribeTableMethod(), this::describeTable)
+                .async(TablesGrpc.getListTablesMethod(), this::listTables)
+                .blocking(TablesGrpc.getDeleteTableMethod(), this::deleteTable)
+                .async(TablesGrpc.getListHotKeysMethod(), this::listHotKeys)
+                .build();
     }
 
-    @Override
-    public void updateTable(UpdateTableRequest request, StreamObserver<TableResponse> observer) {
-        dispatcher.dispatch(
-                "UpdateTable",
-                observer,
-                caller -> {
-                    if (request.getResourcePolicyChange().hasPolicy()) {
-                        validate(
-                                request.getResourcePolicyChange().getPolicy(),
-                                request.getResourcePolicyChange().hasStream());
-                    }
-                    return forward(TablesGrpc.getUpdateTableMethod(), request, caller)
-                            .thenApply(this::withWarnings);
-                });
+    private CompletableFuture<TableResponse> createTable(
+            CreateTableRequest request, Caller caller) {
+        JobTable.requireOther(new TableName(request.getTable()));
+        if (request.getSettings().hasResourcePolicy()) {
+            validate(request.getSettings().getResourcePolicy(), false);
+        }
+        return forward(TablesGrpc.getCreateTableMethod(), request, caller)
+                .thenApply(this::withWarnings);
     }
 
-    @Override
-    public void describeTable(
-            DescribeTableRequest request, StreamObserver<TableResponse> observer) {
-        dispatcher.dispatch(
-                "DescribeTable",
-                observer,
-                caller ->
-                        forward(TablesGrpc.getDescribeTableMethod(), request, caller)
-                                .thenApply(this::withWarnings));
+    private CompletableFuture<TableResponse> updateTable(
+            UpdateTableRequest request, Caller caller) {
+        if (request.getResourcePolicyChange().hasPolicy()) {
+            validate(
+                    request.getResourcePolicyChange().getPolicy(),
+                    request.getResourcePolicyChange().hasStream());
+        }
+        return forward(TablesGrpc.getUpdateTableMethod(), request, caller)
+                .thenApply(this::withWarnings);
     }
 
-    @Override
-    public void listTables(ListTablesRequest request, StreamObserver<ListTablesResponse> observer) {
-        dispatcher.dispatch(
-                "ListTables",
-                observer,
-                caller -> forward(TablesGrpc.getListTablesMethod(), request, caller));
+    private CompletableFuture<TableResponse> describeTable(
+            DescribeTableRequest request, Caller caller) {
+        return forward(TablesGrpc.getDescribeTableMethod(), request, caller)
+                .thenApply(this::withWarnings);
     }
 
-    @Override
-    public void deleteTable(DeleteTableRequest request, StreamObserver<TableResponse> observer) {
-        dispatcher.dispatchBlocking(
-                "DeleteTable",
-                observer,
-                caller -> {
-                    Table deleted = global.deleteTable(new TableName(request.getTable()), caller);
-                    return TableResponse.newBuilder()
-                            .setTable(ClusterCodec.toWire(deleted))
-                            .build();
-                });
+    private CompletableFuture<ListTablesResponse> listTables(
+            ListTablesRequest request, Caller caller) {
+        return forward(TablesGrpc.getListTablesMethod(), request, caller);
     }
 
-    @Override
-    public void listHotKeys(
-            ListHotKeysRequest request, StreamObserver<ListHotKeysResponse> observer) {
-        dispatcher.dispatch(
-                "ListHotKeys",
-                observer,
-                caller -> forward(TablesGrpc.getListHotKeysMethod(), request, caller));
+    private TableResponse deleteTable(DeleteTableRequest request, Caller caller) {
+        Table deleted = global.deleteTable(new TableName(request.getTable()), caller);
+        return TableResponse.newBuilder().setTable(ClusterCodec.toWire(deleted)).build();
+    }
+
+    private CompletableFuture<ListHotKeysResponse> listHotKeys(
+            ListHotKeysRequest request, Caller caller) {
+        return forward(TablesGrpc.getListHotKeysMethod(), request, caller);
     }
 
     private <Q, R> CompletableFuture<R> forward(
