@@ -62,7 +62,7 @@ final class JobServices {
         }
         runner = new JobRunner(jobs);
         backups.start(runner, registry);
-        transfers = new Transfers(core, jobs, archives, backups.points(), backups::parts);
+        transfers = new Transfers(core, jobs, archives, backups, backups::parts);
         transfers.register(runner);
         tables = core.tables();
         region = config.dynamodb().region();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
 import io.grpc.Deadline;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
@@ -33,6 +34,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +53,9 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.SdkPlugin;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
@@ -345,6 +350,28 @@ class TransferIT {
 
         assertThat(imported(request("Empty", "nothing", "DYNAMODB_JSON")).failureCode()).isNull();
         assertThat(items("Empty")).isEmpty();
+    }
+
+    @Test
+    void exportThatCannotReadTheArchiveIsRejectedWithTheReason() throws IOException {
+        Path entries =
+                Files.createDirectories(cluster.archive().resolve("tables"))
+                        .resolve(Hashing.sha256().hashString("Unreadable", UTF_8).toString());
+        Files.createSymbolicLink(entries, entries);
+        SdkPlugin once =
+                all ->
+                        all.overrideConfiguration(
+                                each -> each.retryStrategy(AwsRetryStrategy.doNotRetry()));
+        try {
+            assertThatThrownBy(() ->
+                            client.exportTableToPointInTime(export ->
+                                    export.tableArn("Unreadable")
+                                            .s3Bucket("local")
+                                            .overrideConfiguration(call -> call.addPlugin(once))))
+                    .hasMessageContainingAll("symbolic links", "Status Code: 503");
+        } finally {
+            Files.delete(entries);
+        }
     }
 
     @Test

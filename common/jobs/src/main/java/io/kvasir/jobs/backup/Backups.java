@@ -399,7 +399,8 @@ public final class Backups implements AutoCloseable {
                 () -> BackupThreads.limited(itemRestores, caller, restore));
     }
 
-    private <T> T read(Caller caller, Callable<T> work) {
+    /// Reads archives within the caller's deadline, and reports their failures as a request's.
+    public <T> T read(Caller caller, Callable<T> work) {
         return threads.call(caller, ErrorCode.DEADLINE_EXCEEDED, work);
     }
 

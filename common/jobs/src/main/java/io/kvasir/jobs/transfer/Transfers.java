@@ -8,6 +8,7 @@ import io.kvasir.archive.store.ObjectKeys;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.backup.Backups;
 import io.kvasir.jobs.backup.RestorePoints;
 import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
@@ -53,7 +54,7 @@ public final class Transfers {
     private final RoutingCore core;
     private final Jobs jobs;
     private final Archives archives;
-    private final RestorePoints points;
+    private final Backups backups;
     private final ManagedTables tables;
     private final LongToIntFunction parts;
 
@@ -62,13 +63,13 @@ public final class Transfers {
             RoutingCore core,
             Jobs jobs,
             Archives archives,
-            RestorePoints points,
+            Backups backups,
             LongToIntFunction parts) {
         this.parts = parts;
         this.core = core;
         this.jobs = jobs;
         this.archives = archives;
-        this.points = points;
+        this.backups = backups;
         this.tables = new ManagedTables(core);
     }
 
@@ -81,7 +82,7 @@ public final class Transfers {
             runner.register(
                     RangeExport.KIND,
                     CONCURRENCY_MAX,
-                    lease -> new RangeExport(lease, archives, points).run());
+                    lease -> new RangeExport(lease, archives, backups.points()).run());
             runner.register(
                     RangeImport.KIND,
                     CONCURRENCY_MAX,
@@ -112,7 +113,8 @@ public final class Transfers {
                         request.getClientToken(),
                         job -> job.state(ExportState.parser()).getRequest().equals(request),
                         _ -> {
-                            ExportState state = resolve(request);
+                            ExportState state =
+                                    backups.read(caller, () -> resolve(request, caller));
                             return new TransferRecords.New(
                                     request.hasFilter() || state.getParts() > 1
                                             ? RANGED_EXPORT
@@ -121,13 +123,13 @@ public final class Transfers {
                         });
     }
 
-    private ExportState resolve(ExportRequest request) {
-
+    private ExportState resolve(ExportRequest request, Caller caller) {
+        RestorePoints points = backups.points();
         RestoreSource.Builder source = RestoreSource.newBuilder().setTable(request.getTable());
         if (request.hasToMillis()) {
             source.setTimeMs(request.getToMillis());
         }
-        RestorePoint to = points.resolve(source.build());
+        RestorePoint to = points.resolve(source.build(), caller.deadline());
         ExportState.Builder state =
                 ExportState.newBuilder()
                         .setRequest(request)
@@ -146,7 +148,8 @@ public final class Transfers {
                     points.resolve(
                             source.setTableId(to.getTable().getId())
                                     .setTimeMs(request.getFromMillis())
-                                    .build()));
+                                    .build(),
+                            caller.deadline()));
             points.checkContinuous(state.getFrom(), to);
         }
         ExportSelection selection =
