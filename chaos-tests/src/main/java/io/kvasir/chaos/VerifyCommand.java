@@ -2,6 +2,7 @@ package io.kvasir.chaos;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.kvasir.chaos.cluster.DelayRange;
 import io.kvasir.chaos.cluster.Namespaces;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.judge.Verdicts;
@@ -18,6 +19,7 @@ import io.kvasir.cli.option.ClientSecurity;
 import io.kvasir.cli.option.TlsOptions;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.client.ChangeGroup;
 import io.kvasir.launcher.RegionLinks;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.tls.TlsMaterial;
@@ -133,9 +135,9 @@ public final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--all-features",
             description =
-                    "Also use TLS, users, roles and policies, the audit log, tracing, encrypted"
-                            + " backups, consumer groups and a queue-like table. Omits regions,"
-                            + " triggers, S3, exports, imports and disaster recovery. Changes the"
+                    "Also use TLS, users, roles and policies, the audit log, tracing, an encrypted"
+                            + " S3 archive, exports, imports, triggers, consumer groups and a"
+                            + " queue-like table. Omits regions and disaster recovery. Changes the"
                             + " defaults to --nodes 4 and --faults all,timed.")
     private boolean allFeatures;
 
@@ -166,6 +168,12 @@ public final class VerifyCommand implements Callable<Integer> {
             defaultValue = "20ms",
             description = "One-way delay between regions (default: 20ms).")
     private String regionDelay;
+
+    @Option(
+            names = "--zone-delay",
+            paramLabel = "RANGE",
+            description = "Random one-way delay between servers, such as 1ms-2ms. Requires root.")
+    private @Nullable String zoneDelay;
 
     @Option(names = "--nodes", description = "Storage nodes in the local cluster (default: 3).")
     private @Nullable Integer nodes;
@@ -242,15 +250,9 @@ public final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (listFaults) {
-            FaultKind.choice()
-                    .forEach(kind ->
-                            screen.out()
-                                    .println(
-                                            String.format(
-                                                    Locale.ROOT,
-                                                    "%-20s %s",
-                                                    kind.word(),
-                                                    kind.description())));
+            for (FaultKind kind : FaultKind.choice()) {
+                screen.out().println("%-20s %s".formatted(kind.word(), kind.description()));
+            }
             return 0;
         }
         if (simulate) {
@@ -275,6 +277,8 @@ public final class VerifyCommand implements Callable<Integer> {
         ((Logger) LoggerFactory.getLogger("org.testcontainers")).setLevel(Level.ERROR);
         // Every client would log each step of a certificate rotation.
         ((Logger) LoggerFactory.getLogger(TlsMaterial.class)).setLevel(Level.WARN);
+        // The trigger's members would log every call that a fault fails.
+        ((Logger) LoggerFactory.getLogger(ChangeGroup.class)).setLevel(Level.ERROR);
         if (backend == null && cluster == null) {
             Namespaces.missing()
                     .ifPresent(reason -> screen.err().println("no network faults: " + reason));
@@ -360,7 +364,11 @@ public final class VerifyCommand implements Callable<Integer> {
                 tlsRollout,
                 allFeatures,
                 leaderLeases,
-                new Topology(regions, stretched, RegionLinks.parseDelay(regionDelay)));
+                new Topology(
+                        regions,
+                        stretched,
+                        RegionLinks.parseDelay(regionDelay),
+                        Optional.ofNullable(zoneDelay).map(DelayRange::parse)));
     }
 
     private Optional<ExistingCluster> existingCluster() {
@@ -392,14 +400,10 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private java.util.function.Consumer<String> log() {
         long start = System.nanoTime();
-        return line ->
-                screen.err()
-                        .println(
-                                String.format(
-                                        Locale.ROOT,
-                                        "%7.1f s  %s",
-                                        (System.nanoTime() - start) / NANOS_PER_SECOND,
-                                        line));
+        return line -> {
+            double seconds = (System.nanoTime() - start) / NANOS_PER_SECOND;
+            screen.err().println(String.format(Locale.ROOT, "%7.1f s  %s", seconds, line));
+        };
     }
 
     private void print(Verdicts judgement) {

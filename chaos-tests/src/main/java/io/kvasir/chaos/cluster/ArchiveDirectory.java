@@ -25,12 +25,16 @@ public final class ArchiveDirectory {
         this.parent = cluster.resolve(NAME);
     }
 
-    /// @param options empty, or a query such as `?key-file=FILE`
-    public void attach(List<ServerProcess> routers, String options) {
+    public Path path() {
+        return parent.resolve(LINK);
+    }
+
+    /// @param location that of [#path], or of a bucket that is stored there
+    public void attach(List<ServerProcess> routers, String location) {
         setReachable(true);
         // Releases without archives ignore the variable, but would reject the setting in a file.
         SequencedMap<String, String> environment = new LinkedHashMap<>();
-        environment.put("KVASIR_ARCHIVES", "verify=file:" + parent.resolve(LINK) + options);
+        environment.put("KVASIR_ARCHIVES", "verify=" + location);
         routers.forEach(router -> router.launchWith(router.launch().withEnvironment(environment)));
     }
 
@@ -40,7 +44,7 @@ public final class ArchiveDirectory {
             Path next =
                     Files.createSymbolicLink(
                             parent.resolve(LINK + ".next"), Path.of(reachable ? OBJECTS : LINK));
-            Files.move(next, parent.resolve(LINK), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(next, path(), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

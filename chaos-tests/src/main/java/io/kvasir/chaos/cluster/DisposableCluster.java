@@ -61,7 +61,7 @@ public final class DisposableCluster implements AutoCloseable {
             cluster.all().forEach(server -> server.launchWith(server.launch().withBuild(build)));
             cluster.nodes()
                     .forEach(node -> node.launchWith(node.launch().withJavaOptions(javaOptions)));
-            cluster.archive().attach(cluster.routers(), "");
+            cluster.archive().attach(cluster.routers(), "file:" + cluster.archive().path());
             backend.prepare(servers);
             if (needsDisks && LoopDisks.missing().isEmpty()) {
                 cluster.disks = Optional.of(LoopDisks.mounted(cluster.nodes(), backend.mounts()));
@@ -90,10 +90,19 @@ public final class DisposableCluster implements AutoCloseable {
                 server.change("zone", regions.get(zone));
             }
         }
+        int millis = (int) delay.toMillis();
+        separate(zones, new DelayRange(millis, millis));
+    }
+
+    /// Delays the packets between any two servers, as if each were in a zone of its own.
+    public void separate(DelayRange delay) {
+        separate(all().stream().map(List::of).toList(), delay);
+    }
+
+    private void separate(List<List<ServerProcess>> groups, DelayRange delay) {
         Network network = backend.network().orElseThrow();
-        for (List<ServerProcess> zone : zones) {
-            zone.forEach(server ->
-                    network.separate(server.name(), namesOutside(zone), (int) delay.toMillis()));
+        for (List<ServerProcess> group : groups) {
+            group.forEach(server -> network.separate(server.name(), namesOutside(group), delay));
         }
     }
 

@@ -1,5 +1,9 @@
 package io.kvasir.chaos.cluster;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -20,8 +24,8 @@ final class NetfilterQueue implements AutoCloseable {
     private static final int SOCK_RAW = 3;
     private static final int NETLINK_NETFILTER = 12;
     private static final int CLONE_NEWNET = 0x4000_0000;
-    private static final int SOL_SOCKET = 1;
-    private static final int SO_RCVTIMEO = 20;
+    private static final int MSG_DONTWAIT = 0x40;
+    private static final short POLLIN = 1;
     private static final short NLM_F_REQUEST = 1;
     private static final short NLM_F_ACK = 4;
     private static final short NLMSG_ERROR = 2;
@@ -41,47 +45,26 @@ final class NetfilterQueue implements AutoCloseable {
     private static final int ATTRIBUTE_BYTES = 4;
     private static final int RECEIVED_BYTES_MAX = 1 << 16;
     private static final int PACKETS_MAX = 1 << 16;
-
-    /// The timeout of `receive`, which bounds how late a due packet is released.
-    private static final long WAIT_MICROS = 2_000;
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private static final Linker LINKER = Linker.nativeLinker();
-    private static final MethodHandle OPEN =
-            function(
-                    "open",
-                    FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT));
-    private static final MethodHandle CLOSE =
-            function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-    private static final MethodHandle SETNS =
-            function(
-                    "setns",
-                    FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+    private static final MethodHandle OPEN = function("open", JAVA_INT, ADDRESS, JAVA_INT);
+    private static final MethodHandle CLOSE = function("close", JAVA_INT, JAVA_INT);
+    private static final MethodHandle SETNS = function("setns", JAVA_INT, JAVA_INT, JAVA_INT);
     private static final MethodHandle SOCKET =
-            function(
-                    "socket",
-                    FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT));
-    private static final MethodHandle SETSOCKOPT =
-            function(
-                    "setsockopt",
-                    FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.ADDRESS,
-                            ValueLayout.JAVA_INT));
-    private static final MethodHandle SEND = transfer("send");
-    private static final MethodHandle RECV = transfer("recv");
+            function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
+    private static final MethodHandle PPOLL =
+            function("ppoll", JAVA_INT, ADDRESS, JAVA_LONG, ADDRESS, ADDRESS);
+    private static final MethodHandle SEND =
+            function("send", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
+    private static final MethodHandle RECV =
+            function("recv", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment received = arena.allocate(RECEIVED_BYTES_MAX);
     private final MemorySegment sent = arena.allocate(64);
+    private final MemorySegment pollfd = arena.allocate(JAVA_INT, 2);
+    private final MemorySegment timespec = arena.allocate(JAVA_LONG, 2);
     private final int socket;
     private final byte number;
 
@@ -89,6 +72,7 @@ final class NetfilterQueue implements AutoCloseable {
     NetfilterQueue(Path namespace, byte number) throws IOException {
         this.number = number;
         socket = entered(namespace);
+        pollfd.asByteBuffer().order(ByteOrder.nativeOrder()).putInt(socket).putShort(POLLIN);
         request(CONFIG_COMMAND, new byte[] {COMMAND_BIND, 0, 0, 0});
         request(CONFIG_PARAMETERS, new byte[] {0, 0, 0, 0, COPY_META});
         request(CONFIG_LENGTH_MAX, ByteBuffer.allocate(4).putInt(PACKETS_MAX).array());
@@ -103,13 +87,7 @@ final class NetfilterQueue implements AutoCloseable {
             int status = (int) SETNS.invokeExact(file, CLONE_NEWNET);
             int closed = (int) CLOSE.invokeExact(file);
             int made = (int) SOCKET.invokeExact(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER);
-            MemorySegment wait = arena.allocate(ValueLayout.JAVA_LONG, 2);
-            wait.setAtIndex(ValueLayout.JAVA_LONG, 1, WAIT_MICROS);
-            int set =
-                    (int)
-                            SETSOCKOPT.invokeExact(
-                                    made, SOL_SOCKET, SO_RCVTIMEO, wait, (int) wait.byteSize());
-            if (status != 0 || closed != 0 || made < 0 || set != 0) {
+            if (status != 0 || closed != 0 || made < 0) {
                 throw new IOException("cannot queue packets in " + namespace);
             }
             return made;
@@ -122,7 +100,7 @@ final class NetfilterQueue implements AutoCloseable {
 
     private void request(int attribute, byte[] value) throws IOException {
         send(CONFIG, (short) (NLM_F_REQUEST | NLM_F_ACK), attribute, value);
-        ByteBuffer response = receive();
+        ByteBuffer response = receive(NANOS_PER_SECOND);
         int error =
                 response.remaining() >= HEADER_BYTES && response.getShort(4) == NLMSG_ERROR
                         ? response.getInt(16)
@@ -132,11 +110,11 @@ final class NetfilterQueue implements AutoCloseable {
         }
     }
 
-    /// Waits briefly for packets.
+    /// Waits for packets, at most for the given time.
     ///
     /// @param arrived called with the id of each packet
-    void take(IntConsumer arrived) {
-        ByteBuffer all = receive();
+    void take(long waitNanos, IntConsumer arrived) {
+        ByteBuffer all = receive(waitNanos);
         int at = 0;
         while (at + HEADER_BYTES <= all.limit()) {
             int length = all.getInt(at);
@@ -188,10 +166,14 @@ final class NetfilterQueue implements AutoCloseable {
         }
     }
 
-    /// Returns an empty buffer if nothing arrived.
-    private ByteBuffer receive() {
+    /// Returns an empty buffer if nothing arrived. Waits with `ppoll`, because a socket's own
+    /// timeout is rounded up to the kernel's tick of up to 10 ms.
+    private ByteBuffer receive(long waitNanos) {
+        timespec.setAtIndex(JAVA_LONG, 1, Math.clamp(waitNanos, 0, NANOS_PER_SECOND - 1));
         try {
-            long bytes = (long) RECV.invokeExact(socket, received, received.byteSize(), 0);
+            int _ = (int) PPOLL.invokeExact(pollfd, 1L, timespec, MemorySegment.NULL);
+            long bytes =
+                    (long) RECV.invokeExact(socket, received, received.byteSize(), MSG_DONTWAIT);
             return received.asByteBuffer()
                     .order(ByteOrder.nativeOrder())
                     .limit((int) Math.max(0, bytes));
@@ -210,20 +192,12 @@ final class NetfilterQueue implements AutoCloseable {
         return (bytes + 3) & ~3;
     }
 
-    private static MethodHandle transfer(String name) {
-        return function(
-                name,
-                FunctionDescriptor.of(
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.JAVA_INT,
-                        ValueLayout.ADDRESS,
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.JAVA_INT));
-    }
-
     @SuppressWarnings("restricted") // The tool does what only the system can do.
-    private static MethodHandle function(String name, FunctionDescriptor descriptor) {
-        return LINKER.downcallHandle(LINKER.defaultLookup().find(name).orElseThrow(), descriptor);
+    private static MethodHandle function(
+            String name, ValueLayout result, ValueLayout... arguments) {
+        return LINKER.downcallHandle(
+                LINKER.defaultLookup().find(name).orElseThrow(),
+                FunctionDescriptor.of(result, arguments));
     }
 
     @Override

@@ -23,10 +23,10 @@ public interface Network {
     void slow(String server, int kilobytesPerSecond, int burstBytes, int queueMillis);
 
     /// Delays each of a server's outgoing packets by a random time.
-    void delay(String server, int millisMin, int millisMax);
+    void delay(String server, DelayRange range);
 
     /// Delays a server's packets from some others for the rest of the run. It is not a fault.
-    void separate(String server, List<String> others, int millis);
+    void separate(String server, List<String> others, DelayRange range);
 
     /// The address at which servers reach this process.
     String clientsAddress();

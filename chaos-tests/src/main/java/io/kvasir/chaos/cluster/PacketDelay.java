@@ -1,11 +1,12 @@
 package io.kvasir.chaos.cluster;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /// A simulated high-latency, congested link. It releases the packets in a namespace's netfilter
@@ -14,8 +15,10 @@ final class PacketDelay implements AutoCloseable {
     private static final long JOIN_MILLIS_MAX = 10_000;
     private static final long READY_SECONDS_MAX = 10;
     private static final long NANOS_PER_MS = 1_000_000;
+    private static final long IDLE_NANOS = 20 * NANOS_PER_MS;
 
     private final byte queueNumber;
+    private final Deque<DelayedPacket> delayed = new ArrayDeque<>();
     private final Thread thread;
     private volatile boolean closing;
 
@@ -24,8 +27,8 @@ final class PacketDelay implements AutoCloseable {
     /// Returns once the queue accepts packets.
     ///
     /// @param namespace the file of a network namespace
-    /// @throws IllegalStateException if the queue cannot be opened
-    PacketDelay(Path namespace, byte queueNumber, int millisMin, int millisMax) {
+    /// @throws java.util.concurrent.CompletionException if the queue cannot be opened
+    PacketDelay(Path namespace, byte queueNumber, DelayRange range) {
         this.queueNumber = queueNumber;
         CompletableFuture<Void> ready = new CompletableFuture<>();
         // A platform thread: it enters the namespace and never leaves it.
@@ -33,29 +36,17 @@ final class PacketDelay implements AutoCloseable {
                 Thread.ofPlatform()
                         .name("packet-delay")
                         .daemon()
-                        .start(() -> run(namespace, millisMin, millisMax, ready));
-        try {
-            ready.get(READY_SECONDS_MAX, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        } catch (java.util.concurrent.ExecutionException
-                | java.util.concurrent.TimeoutException e) {
-            throw new IllegalStateException("packets cannot be delayed", e);
-        }
+                        .start(() -> run(namespace, range, ready));
+        ready.orTimeout(READY_SECONDS_MAX, TimeUnit.SECONDS).join();
     }
 
-    private void run(Path namespace, int millisMin, int millisMax, CompletableFuture<Void> ready) {
-        SplittableRandom random = new SplittableRandom();
-        Deque<DelayedPacket> delayed = new ArrayDeque<>();
+    private void run(Path namespace, DelayRange range, CompletableFuture<Void> ready) {
         try (NetfilterQueue queue = new NetfilterQueue(namespace, queueNumber)) {
             ready.complete(null);
             while (!closing || !delayed.isEmpty()) {
-                queue.take(packet -> {
-                    long millis = random.nextInt(millisMin, millisMax + 1);
-                    delayed.addLast(
-                            new DelayedPacket(packet, System.nanoTime() + millis * NANOS_PER_MS));
-                });
+                DelayedPacket first = delayed.peekFirst();
+                long waitNanos = first == null ? IDLE_NANOS : first.dueNanos() - System.nanoTime();
+                queue.take(waitNanos, packet -> hold(packet, range));
                 long now = System.nanoTime();
                 while (!delayed.isEmpty()
                         && (closing || delayed.getFirst().dueNanos() - now <= 0)) {
@@ -67,14 +58,17 @@ final class PacketDelay implements AutoCloseable {
         }
     }
 
+    private void hold(int packet, DelayRange range) {
+        long min = range.millisMin() * NANOS_PER_MS;
+        long max = range.millisMax() * NANOS_PER_MS;
+        long nanos = ThreadLocalRandom.current().nextLong(min, max + 1);
+        delayed.addLast(new DelayedPacket(packet, System.nanoTime() + nanos));
+    }
+
     /// Releases all packets. The rule that feeds the queue must be removed first.
     @Override
     public void close() {
         closing = true;
-        try {
-            thread.join(JOIN_MILLIS_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread, JOIN_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 }

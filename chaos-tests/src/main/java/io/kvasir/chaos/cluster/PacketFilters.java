@@ -22,7 +22,7 @@ final class PacketFilters implements Network {
     private final List<PacketDelay> distances = new ArrayList<>();
 
     /// The rules applied since the last healing, by server. A recreated namespace loses them.
-    private final SequencedMap<String, List<List<String>>> rules = new LinkedHashMap<>();
+    private final SequencedMap<String, List<String>> rules = new LinkedHashMap<>();
 
     /// @param addresses the addresses of servers and clients, by name
     /// @param namespaces returns the file of a server's namespace; empty while it has none
@@ -31,106 +31,53 @@ final class PacketFilters implements Network {
         this.namespaces = namespaces;
     }
 
-    /// The command prefix that enters a server's namespace; empty while it has none.
-    private Optional<List<String>> enter(String server) {
-        return namespaces.apply(server).map(file -> List.of("nsenter", "--net=" + file));
-    }
-
     @Override
     public void cut(String from, String to) {
         if (to.equals(CLIENTS)) {
-            filter(from, "-A", "OUTPUT", "-d", Addresses.of(addresses, to), "-j", "DROP");
+            filter(from, "-A OUTPUT -d " + Addresses.of(addresses, to) + " -j DROP");
         } else {
-            filter(to, "-A", "INPUT", "-s", Addresses.of(addresses, from), "-j", "DROP");
+            filter(to, "-A INPUT -s " + Addresses.of(addresses, from) + " -j DROP");
         }
     }
 
     @Override
     public void lose(String server, int percent) {
         String share = "0." + (percent < 10 ? "0" : "") + percent;
-        for (String chain : List.of("INPUT", "OUTPUT")) {
-            filter(
-                    server,
-                    "-A",
-                    chain,
-                    "!",
-                    chain.equals("INPUT") ? "-i" : "-o",
-                    "lo",
-                    "-m",
-                    "statistic",
-                    "--mode",
-                    "random",
-                    "--probability",
-                    share,
-                    "-j",
-                    "DROP");
-        }
+        String drop = " lo -m statistic --mode random --probability " + share + " -j DROP";
+        filter(server, "-A INPUT ! -i" + drop);
+        filter(server, "-A OUTPUT ! -o" + drop);
     }
 
     @Override
     public void slow(String server, int kilobytesPerSecond, int burstBytes, int queueMillis) {
-        run(
-                server,
-                List.of(
-                        "tc",
-                        "qdisc",
-                        "replace",
-                        "dev",
-                        "eth0",
-                        "root",
-                        "tbf",
-                        "rate",
-                        kilobytesPerSecond + "kbps",
-                        "burst",
-                        Integer.toString(burstBytes),
-                        "latency",
-                        queueMillis + "ms"));
+        String limit = kilobytesPerSecond + "kbps burst " + burstBytes + " latency " + queueMillis;
+        run(server, "tc qdisc replace dev eth0 root tbf rate " + limit + "ms");
     }
 
     /// The delay does not survive the recreation of the server's namespace.
     @Override
-    public void delay(String server, int millisMin, int millisMax) {
+    public void delay(String server, DelayRange range) {
         Optional<Path> namespace = namespaces.apply(server);
         if (namespace.isPresent()) {
-            delays.add(new PacketDelay(namespace.get(), FAULT_QUEUE, millisMin, millisMax));
+            delays.add(new PacketDelay(namespace.get(), FAULT_QUEUE, range));
             filter(
                     server,
-                    "-A",
-                    "OUTPUT",
-                    "!",
-                    "-o",
-                    "lo",
-                    "-j",
-                    "NFQUEUE",
-                    "--queue-num",
-                    Byte.toString(FAULT_QUEUE),
-                    "--queue-bypass");
+                    "-A OUTPUT ! -o lo -j NFQUEUE --queue-bypass --queue-num " + FAULT_QUEUE);
         }
     }
 
     /// Uses the `mangle` table, which healing does not flush. Packets wait at the receiver, because
     /// Linux lets a TCP socket queue only a few at the sender, which would limit the bandwidth.
     @Override
-    public void separate(String server, List<String> others, int millis) {
+    public void separate(String server, List<String> others, DelayRange range) {
         distances.add(
-                new PacketDelay(
-                        namespaces.apply(server).orElseThrow(), DISTANCE_QUEUE, millis, millis));
+                new PacketDelay(namespaces.apply(server).orElseThrow(), DISTANCE_QUEUE, range));
         String sources =
                 others.stream()
                         .map(other -> Addresses.of(addresses, other))
                         .collect(Collectors.joining(","));
-        filter(
-                server,
-                "-t",
-                "mangle",
-                "-A",
-                "PREROUTING",
-                "-s",
-                sources,
-                "-j",
-                "NFQUEUE",
-                "--queue-num",
-                Byte.toString(DISTANCE_QUEUE));
+        String queue = " -j NFQUEUE --queue-num " + DISTANCE_QUEUE;
+        filter(server, "-t mangle -A PREROUTING -s " + sources + queue);
     }
 
     @Override
@@ -148,19 +95,8 @@ final class PacketFilters implements Network {
         rules.clear();
         for (String server : addresses.keySet()) {
             if (!server.equals(CLIENTS)) {
-                enter(server)
-                        .ifPresent(entered -> {
-                            Shell.run(joined(entered, List.of("iptables", "-w", "-F")));
-                            // There may be none.
-                            Shell.run(
-                                    joined(
-                                            entered,
-                                            List.of(
-                                                    "/bin/sh",
-                                                    "-c",
-                                                    "tc qdisc del dev eth0 root 2>/dev/null"
-                                                            + " || true")));
-                        });
+                // There may be no queueing discipline.
+                execute(server, "iptables -w -F && (tc qdisc del dev eth0 root || true)");
             }
         }
         delays.forEach(PacketDelay::close);
@@ -169,25 +105,22 @@ final class PacketFilters implements Network {
 
     /// Reapplies a server's rules after its namespace was recreated.
     void again(String server) {
-        for (List<String> rule : rules.getOrDefault(server, List.of())) {
-            enter(server).ifPresent(entered -> Shell.run(joined(entered, rule)));
-        }
+        rules.getOrDefault(server, List.of()).forEach(rule -> execute(server, rule));
     }
 
-    private void filter(String server, String... arguments) {
-        List<String> rule = new ArrayList<>(List.of("iptables", "-w"));
-        rule.addAll(List.of(arguments));
-        run(server, rule);
+    private void filter(String server, String arguments) {
+        run(server, "iptables -w " + arguments);
     }
 
-    private void run(String server, List<String> rule) {
+    private void run(String server, String rule) {
         rules.computeIfAbsent(server, _ -> new ArrayList<>()).add(rule);
-        enter(server).ifPresent(entered -> Shell.run(joined(entered, rule)));
+        execute(server, rule);
     }
 
-    private static String[] joined(List<String> entered, List<String> command) {
-        List<String> all = new ArrayList<>(entered);
-        all.addAll(command);
-        return all.toArray(String[]::new);
+    /// Runs a shell command in a server's namespace, unless it has none.
+    private void execute(String server, String command) {
+        namespaces
+                .apply(server)
+                .ifPresent(file -> Shell.run("nsenter", "--net=" + file, "/bin/sh", "-c", command));
     }
 }

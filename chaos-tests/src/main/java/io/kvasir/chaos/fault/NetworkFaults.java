@@ -1,5 +1,6 @@
 package io.kvasir.chaos.fault;
 
+import io.kvasir.chaos.cluster.DelayRange;
 import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Network;
 import io.kvasir.launcher.ServerProcess;
@@ -161,7 +162,7 @@ final class NetworkFaults {
         int most = 5 + random.nextInt(DELAY_MILLIS_MAX);
         return fault(
                 server.name() + ", by up to " + most + " ms",
-                () -> network.delay(server.name(), most / 2, most));
+                () -> network.delay(server.name(), new DelayRange(most / 2, most)));
     }
 
     private Fault slow(ServerProcess server) {

@@ -55,6 +55,7 @@ final class HtmlPage {
                 .append("<h2>Timeline</h2>\n<p>Green: operations completed; red: rejected or of")
                 .append(" unknown outcome; shaded: faults. Latency is logarithmic.</p>\n")
                 .append(Timeline.of(run));
+        run.latencies().forEach(line -> page.html.append("<p>" + line + ".</p>\n"));
         page.faultKinds();
         page.faultList();
         page.counts();

@@ -3,12 +3,15 @@ package io.kvasir.chaos.report;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.judge.Verdicts;
+import io.kvasir.chaos.workload.Recorder.Ending;
 import io.kvasir.chaos.workload.Recorder.Event;
 import io.kvasir.testkit.Seed;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.SequencedMap;
+import java.util.Set;
 
 /// The data in a run's report, other than the history itself.
 ///
@@ -31,11 +34,41 @@ public record RunSummary(
         SequencedMap<FaultKind, String> notRun,
         long mapLooks,
         SequencedMap<String, String> logEnds) {
+    private static final Set<String> ROUTER_PATHS = Set.of("router", "dynamodb");
+    private static final double NANOS_PER_MS = 1e6;
 
     /// The start of the workload by the wall clock, which the servers' logs use.
     Instant startedAt() {
         return Instant.now()
                 .minusNanos(System.nanoTime() - startNanos)
                 .truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /// The latencies of successful single-item requests through routers, one line for each kind.
+    /// The first half of the workload is left out as warm-up.
+    public List<String> latencies() {
+        return List.of(
+                latency("writes", Set.of("put", "conditional put", "delete", "conditional delete")),
+                latency("strong reads", Set.of("strong read")));
+    }
+
+    private String latency(String name, Set<String> kinds) {
+        double[] millis =
+                events.stream()
+                        .filter(each -> each.atNanos() - startNanos > (endNanos - startNanos) / 2)
+                        .filter(each -> ROUTER_PATHS.contains(each.path()))
+                        .filter(each -> kinds.contains(each.kind()) && each.ending() == Ending.DONE)
+                        .mapToDouble(each -> each.nanos() / NANOS_PER_MS)
+                        .sorted()
+                        .toArray();
+        String count = millis.length + " " + name + " through routers in the second half";
+        return millis.length == 0
+                ? count
+                : count
+                        + String.format(
+                                Locale.ROOT,
+                                ": median %.1f ms, p99 %.1f ms",
+                                millis[millis.length / 2],
+                                millis[millis.length * 99 / 100]);
     }
 }

@@ -1,10 +1,13 @@
 package io.kvasir.chaos.run;
 
+import com.google.common.util.concurrent.RateLimiter;
+import io.kvasir.archive.store.DirectoryObjectStore;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
+import io.kvasir.chaos.cluster.FakeBucket;
+import io.kvasir.chaos.cluster.HttpEndpoint;
 import io.kvasir.chaos.cluster.Network;
-import io.kvasir.chaos.cluster.TraceCollector;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.InstalledCertificates;
 import io.kvasir.chaos.workload.Recorder;
@@ -12,8 +15,12 @@ import io.kvasir.client.transport.Credentials;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.v1.Scrub;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -21,6 +28,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /// The server features that are off by default, and the checks of their output.
@@ -35,12 +44,20 @@ final class AllFeatures implements AutoCloseable {
                     "tracing",
                     "metrics and health checks",
                     "encrypted backups",
+                    "S3 archive",
+                    "exports and imports",
+                    "triggers",
                     "consumer groups",
                     "queue-like tables",
                     "frequent scrubs",
                     "cache eviction");
 
     private static final int SECRET_BYTES = 32;
+    private static final int BROKEN_RESPONSE_ONE_IN = 20;
+
+    /// A job may need hundreds of whole responses in a row.
+    private static final double BROKEN_RESPONSES_PER_SECOND_MAX = 1.0 / 30;
+
     private static final String USERS =
             """
             {"users": {
@@ -63,7 +80,9 @@ final class AllFeatures implements AutoCloseable {
     private final Credentials admin = new Credentials("verify", secret());
     private final Credentials tenant = new Credentials("tenant", secret());
     private final DisposableCluster cluster;
-    private final TraceCollector traces;
+    private final AtomicLong tracedCommits = new AtomicLong();
+    private final HttpEndpoint traces;
+    private final HttpEndpoint bucket;
     private int scrapes;
 
     /// Configures the servers and the clients, before any of them starts.
@@ -78,14 +97,8 @@ final class AllFeatures implements AutoCloseable {
                                 .replace("TENANT_SECRET", tenant.secret())
                                 .replace("SESSION_KEY", secret()));
         clients.authenticate(admin);
-        Path key = Files.writeString(directory.resolve("archive.key"), secret());
-        cluster.archive().attach(cluster.routers(), "?key-file=" + key);
-        traces =
-                new TraceCollector(
-                        cluster.backend()
-                                .network()
-                                .map(Network::clientsAddress)
-                                .orElse("127.0.0.1"));
+        bucket = serveArchive(directory);
+        traces = new HttpEndpoint(host(), this::collectTraces);
         cluster.nodes().forEach(node -> node.change("tracing-endpoint", traces.url()));
         cluster.nodes().forEach(node -> node.change("scrub-period", "15s"));
         shrinkCaches(cluster.nodes().getFirst());
@@ -100,6 +113,39 @@ final class AllFeatures implements AutoCloseable {
             router.change("tracing-endpoint", traces.url());
             router.change("tracing-sample-one-in", "20");
         }
+    }
+
+    /// The address at which servers reach this process.
+    String host() {
+        return cluster.backend().network().map(Network::clientsAddress).orElse("127.0.0.1");
+    }
+
+    /// The bucket's objects are in the archive directory, so an outage of that fails every request.
+    private HttpEndpoint serveArchive(Path secrets) throws IOException {
+        Path key = Files.writeString(secrets.resolve("archive.key"), secret());
+        Path credentials =
+                Files.writeString(
+                        secrets.resolve("credentials"),
+                        "[default]\naws_access_key_id = any\naws_secret_access_key = any\n");
+        RateLimiter breaks = RateLimiter.create(BROKEN_RESPONSES_PER_SECOND_MAX);
+        FakeBucket objects =
+                new FakeBucket(
+                        new DirectoryObjectStore(cluster.archive().path()),
+                        () ->
+                                ThreadLocalRandom.current().nextInt(BROKEN_RESPONSE_ONE_IN) == 0
+                                        && breaks.tryAcquire());
+        HttpEndpoint server = new HttpEndpoint(host(), objects::handle);
+        String options = "endpoint=" + server.url() + "&credentials=" + credentials;
+        cluster.archive().attach(cluster.routers(), "s3://verify?key-file=" + key + "&" + options);
+        return server;
+    }
+
+    /// A span of a Raft commit shows that a trace was passed from a router to a node's log.
+    private FullHttpResponse collectTraces(FullHttpRequest export) {
+        if (export.content().toString(StandardCharsets.ISO_8859_1).contains("raft.commit")) {
+            tracedCommits.incrementAndGet();
+        }
+        return HttpEndpoint.response(HttpResponseStatus.OK, "");
     }
 
     /// Makes a node flush, compact and evict blocks as it would with far more data.
@@ -160,7 +206,7 @@ final class AllFeatures implements AutoCloseable {
                         .filter(each -> each.getScrub().getResult() == Scrub.Result.CONSISTENT)
                         .count();
         recorder.compared("scrubs", scrubbed, List.of());
-        recorder.compared("traces", traces.commits(), List.of());
+        recorder.compared("traces", tracedCommits.get(), List.of());
         Set<String> missing = new TreeSet<>(List.of("administration", "denial", "write", "read"));
         for (ServerProcess router : cluster.routers()) {
             try (Stream<String> lines = Files.lines(auditFile(router))) {
@@ -187,5 +233,6 @@ final class AllFeatures implements AutoCloseable {
     @Override
     public void close() {
         traces.close();
+        bucket.close();
     }
 }

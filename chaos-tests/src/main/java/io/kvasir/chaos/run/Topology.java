@@ -1,19 +1,24 @@
 package io.kvasir.chaos.run;
 
+import io.kvasir.chaos.cluster.DelayRange;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
-/// The regions of a run.
+/// The regions and zones of a run.
 ///
 /// @param clusters the number of independent clusters, each in its own region
 /// @param stretched whether the only cluster spans three regions
 /// @param delay the one-way delay between regions
-public record Topology(int clusters, boolean stretched, Duration delay) {
+/// @param zoneDelay the delay between the servers of a run in one region
+public record Topology(
+        int clusters, boolean stretched, Duration delay, Optional<DelayRange> zoneDelay) {
     static final List<String> REGIONS = List.of("us-east-1", "eu-west-1", "ap-northeast-1");
     private static final Duration DELAY_MAX = Duration.ofMillis(500);
 
-    public static final Topology ONE_REGION = new Topology(1, false, Duration.ZERO);
+    public static final Topology ONE_REGION =
+            new Topology(1, false, Duration.ZERO, Optional.empty());
 
     public Topology {
         if (clusters < 1 || clusters > REGIONS.size()) {
@@ -45,6 +50,6 @@ public record Topology(int clusters, boolean stretched, Duration delay) {
                         + " --region-delay "
                         + delay.toMillis()
                         + "ms"
-                : "";
+                : zoneDelay.map(range -> " --zone-delay " + range).orElse("");
     }
 }

@@ -97,6 +97,14 @@ public record VerifyOptions(
             throw new InvalidArgumentException(
                     "stretched requires --nodes 3 and --backend namespaces, which needs root");
         }
+        if (topology.zoneDelay().isPresent()
+                && (backend != BackendKind.NAMESPACES
+                        || existing.isPresent()
+                        || topology.hasRegions())) {
+            throw new InvalidArgumentException(
+                    "zone-delay requires --backend namespaces, which needs root, and cannot be"
+                            + " combined with --cluster, --regions or --stretched");
+        }
     }
 
     WorkloadPlan plan() {

@@ -83,6 +83,7 @@ public final class VerifyRun {
             if (options.topology().stretched()) {
                 cluster.stretch(Topology.REGIONS, options.topology().delay());
             }
+            options.topology().zoneDelay().ifPresent(cluster::separate);
             if (options.allFeatures()) {
                 features = Optional.of(new AllFeatures(cluster, connections, options.work()));
             }
@@ -125,7 +126,8 @@ public final class VerifyRun {
                 initialLevel = watch.level();
             }
             workload.prepare(initialLevel);
-            features.ifPresent(all -> workload.prepareAllFeatures(all.tenant(), all::scrapeNext));
+            features.ifPresent(
+                    all -> workload.prepareAllFeatures(all.tenant(), all::scrapeNext, all.host()));
             return new Running(watch, snapshots, workload, cluster).judged();
         }
     }
@@ -270,8 +272,9 @@ public final class VerifyRun {
             log.accept("final reads finished; running the checkers");
             Checkers.Evidence evidence = evidence(read, replicas, lacks);
             Verdicts judgement = Checkers.judge(evidence);
-            ReportFiles.write(
-                    options.report(), summary(end, judgement), evidence.history(), recorder);
+            RunSummary summary = summary(end, judgement);
+            summary.latencies().forEach(log);
+            ReportFiles.write(options.report(), summary, evidence.history(), recorder);
             if (cluster.isEmpty()) {
                 workload.removeTables();
             }

@@ -4,7 +4,6 @@ import io.kvasir.chaos.tls.Switchable;
 import io.kvasir.client.Consistency;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
-import io.kvasir.client.KvasirException;
 import io.kvasir.client.PutItem;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.Item;
@@ -18,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// A client that restores the bank's tables, alternately from a new backup and to a random moment,
@@ -27,7 +24,7 @@ import java.util.random.RandomGenerator;
 final class BackupClient implements AutoCloseable {
     private static final String BACKUPS = "backup-restores";
     private static final String POINTS = "point-in-time-restores";
-    private static final Duration POLL = Duration.ofMillis(500);
+    private static final String EXPORTS = "exports-imports";
     private static final long PAUSE_SECONDS = 10;
     private static final Duration FINISH_TIMEOUT = Duration.ofMinutes(3);
 
@@ -37,8 +34,10 @@ final class BackupClient implements AutoCloseable {
     private final Recorder recorder;
     private final CountDownLatch finishing = new CountDownLatch(1);
     private final Thread thread = Thread.ofVirtual().name("workload-backups").unstarted(this::run);
+    private final Polling polling;
+    private Optional<ExportClient> exports = Optional.empty();
+    private String checker = BACKUPS;
     private int round;
-    private volatile String waitingFor = "";
 
     BackupClient(
             List<String> tables,
@@ -49,6 +48,13 @@ final class BackupClient implements AutoCloseable {
         this.client = client;
         this.random = random;
         this.recorder = recorder;
+        this.polling = new Polling(recorder);
+    }
+
+    /// Also exports and imports each moment that is restored. Called before [#start].
+    void exportThrough(DynamoDbCaller caller) {
+        exports = Optional.of(new ExportClient(caller, polling));
+        recorder.compared(EXPORTS, 0, List.of());
     }
 
     void start() {
@@ -69,40 +75,39 @@ final class BackupClient implements AutoCloseable {
     private void run() {
         try {
             for (String table : tables) {
-                retry(
+                polling.retry(
                         "recovery of " + table,
                         () -> client.get().backups().enableRecovery(table, 1));
             }
             do {
-                round++;
-                if (checker().equals(BACKUPS)) {
+                checker = ++round % 2 == 1 ? BACKUPS : POINTS;
+                if (checker.equals(BACKUPS)) {
                     restoreBackup();
                 } else {
                     restoreMoment();
                 }
-                deleteCopies();
+                for (String table : tables) {
+                    delete(copyOf(table));
+                }
             } while (round < 2 || !finishing.await(PAUSE_SECONDS, TimeUnit.SECONDS));
             // Archiving writes, and replicas can be compared only at rest.
             for (String table : tables) {
-                retry("the end of recovery", () -> client.get().backups().disableRecovery(table));
+                polling.retry(
+                        "the end of recovery", () -> client.get().backups().disableRecovery(table));
             }
         } catch (InterruptedException e) {
-            violated("timed out after the last fault, waiting for " + waitingFor);
+            violated("timed out after the last fault, waiting for " + waitingFor());
         } catch (RuntimeException e) {
-            violated(waitingFor + ": " + e);
+            violated(waitingFor() + ": " + e);
         }
     }
 
     String waitingFor() {
-        return waitingFor;
-    }
-
-    private String checker() {
-        return round % 2 == 1 ? BACKUPS : POINTS;
+        return polling.waitingFor();
     }
 
     private void violated(String reason) {
-        recorder.compared(checker(), 0, List.of(reason));
+        recorder.compared(checker, 0, List.of(reason));
     }
 
     private String copyOf(String table) {
@@ -114,15 +119,15 @@ final class BackupClient implements AutoCloseable {
         String marked = tables.get(random.nextInt(tables.size()));
         ItemPlace before = new ItemPlace(marked, "before-backup-" + round);
         ItemPlace after = new ItemPlace(marked, "after-backup-" + round);
-        retry("a marker", () -> client.get().put(PutItem.into(marked, before.keyItem())));
+        polling.retry("a marker", () -> client.get().put(PutItem.into(marked, before.keyItem())));
         List<Backup> backups =
-                retry(
+                polling.retry(
                         "a backup",
                         () -> client.get().backups().create(tables.toArray(String[]::new)));
-        retry("a marker", () -> client.get().put(PutItem.into(marked, after.keyItem())));
+        polling.retry("a marker", () -> client.get().put(PutItem.into(marked, after.keyItem())));
         for (Backup backup : backups) {
             Backup ended =
-                    await(
+                    polling.await(
                             "backup " + backup.getId(),
                             () -> client.get().backups().describe(backup.getId()),
                             each -> each.getState() != Backup.State.CREATING);
@@ -130,7 +135,7 @@ final class BackupClient implements AutoCloseable {
                 throw new IllegalStateException(ended.getState() + ": " + ended.getError());
             }
             String copy = copyOf(backup.getTable().getName());
-            change(
+            polling.change(
                     "a restore of " + backup.getId(),
                     ErrorCode.TABLE_ALREADY_EXISTS,
                     () -> client.get().backups().restore(backup.getId(), copy));
@@ -144,7 +149,7 @@ final class BackupClient implements AutoCloseable {
             violated(source + " hold a write that followed them: " + after);
         }
         for (Backup backup : backups) {
-            change(
+            polling.change(
                     "the deletion of " + backup.getId(),
                     ErrorCode.BACKUP_NOT_FOUND,
                     () -> client.get().backups().delete(backup.getId()));
@@ -155,7 +160,7 @@ final class BackupClient implements AutoCloseable {
         long earliestMs = 0;
         for (String table : tables) {
             RecoveryStatus status =
-                    await(
+                    polling.await(
                             "the first scan of " + table,
                             () -> client.get().backups().describeRecovery(table),
                             each -> each.getWindowsCount() > 0);
@@ -164,18 +169,42 @@ final class BackupClient implements AutoCloseable {
         long latestMs = Math.max(earliestMs, System.currentTimeMillis());
         Instant time = Instant.ofEpochMilli(random.nextLong(earliestMs, latestMs + 1));
         for (String table : tables) {
-            change(
+            polling.change(
                     "a restore of " + table + " to " + time,
                     ErrorCode.TABLE_ALREADY_EXISTS,
                     () -> client.get().backups().restore(table, time, copyOf(table)));
         }
         checkAccounts("the tables at " + time);
+        if (exports.isPresent()) {
+            checker = EXPORTS;
+            for (String table : tables) {
+                compareImport(exports.get(), table, time);
+            }
+        }
+    }
+
+    /// The imported table must equal the restored one, whose accounts were checked.
+    private void compareImport(ExportClient exporter, String table, Instant time)
+            throws InterruptedException {
+        String imported = table + "-imported-" + round;
+        List<Long> counts = exporter.copy(table, time, imported);
+        List<String> wrong =
+                ExportClient.differences(items(copyOf(table)), items(imported), counts);
+        recorder.compared(
+                EXPORTS,
+                1,
+                wrong.stream().map(each -> imported + ", of " + time + ", " + each).toList());
+        delete(imported);
+    }
+
+    private List<Item> items(String table) throws InterruptedException {
+        return polling.retry("a scan of " + table, () -> StreamClient.items(table, client.get()));
     }
 
     private void checkAccounts(String source) throws InterruptedException {
         for (String table : tables) {
             Restore ended =
-                    await(
+                    polling.await(
                             "the restore of " + copyOf(table),
                             () -> client.get().backups().describeRestore(copyOf(table)),
                             each -> each.getState() != Restore.State.RUNNING);
@@ -190,7 +219,7 @@ final class BackupClient implements AutoCloseable {
                     .ifPresent(balances::add);
         }
         recorder.compared(
-                checker(),
+                checker,
                 1,
                 isIntact(balances)
                         ? List.of()
@@ -208,55 +237,15 @@ final class BackupClient implements AutoCloseable {
         GetItem get =
                 GetItem.from(copyOf(place.table()), place.keyItem())
                         .consistency(Consistency.STRONG);
-        return retry("a read of " + copyOf(place.table()), () -> client.get().get(get).item());
+        return polling.retry(
+                "a read of " + copyOf(place.table()), () -> client.get().get(get).item());
     }
 
-    private void deleteCopies() throws InterruptedException {
-        for (String table : tables) {
-            change(
-                    "the deletion of " + copyOf(table),
-                    ErrorCode.TABLE_NOT_FOUND,
-                    () -> client.get().deleteTable(copyOf(table)));
-        }
-    }
-
-    /// @param done the error that shows that an earlier attempt took effect
-    private void change(String what, ErrorCode done, Runnable call) throws InterruptedException {
-        retry(
-                what,
-                () -> {
-                    try {
-                        call.run();
-                    } catch (KvasirException e) {
-                        if (e.code() != done) {
-                            throw e;
-                        }
-                    }
-                    return true;
-                });
-    }
-
-    private <T> T retry(String what, Supplier<T> call) throws InterruptedException {
-        return await(what, call, _ -> true);
-    }
-
-    /// Repeats a call until its result is the wanted one, or until [#finish] gives up.
-    private <T> T await(String what, Supplier<T> call, Predicate<T> wanted)
-            throws InterruptedException {
-        waitingFor = what;
-        while (true) {
-            try {
-                T result = call.get();
-                if (wanted.test(result)) {
-                    return result;
-                }
-                waitingFor = what + ": " + String.valueOf(result).replaceAll("\\s+", " ");
-            } catch (KvasirException e) {
-                recorder.failed("backups", e.code(), e.reason());
-                waitingFor = what + ": " + e.getMessage();
-            }
-            Thread.sleep(POLL);
-        }
+    private void delete(String table) throws InterruptedException {
+        polling.change(
+                "the deletion of " + table,
+                ErrorCode.TABLE_NOT_FOUND,
+                () -> client.get().deleteTable(table));
     }
 
     @Override

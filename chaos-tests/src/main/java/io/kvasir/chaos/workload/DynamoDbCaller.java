@@ -8,6 +8,7 @@ import io.kvasir.client.transport.Credentials;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.ListValue;
 import io.kvasir.model.item.AttributeValue.MapValue;
+import io.kvasir.model.item.AttributeValue.NumberValue;
 import io.kvasir.model.item.AttributeValue.StringValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.testkit.history.Result;
@@ -97,6 +98,13 @@ final class DynamoDbCaller implements AutoCloseable {
             /// @return empty if there is no string with this name
             String text(String name) {
                 return DynamoDbCaller.text(body, name);
+            }
+
+            /// @return -1 if there is no number with this name
+            long number(String name) {
+                return body.entries().get(name) instanceof NumberValue number
+                        ? number.value().value().longValue()
+                        : -1;
             }
 
             /// The nested object with this name, such as the tables in a batch response.

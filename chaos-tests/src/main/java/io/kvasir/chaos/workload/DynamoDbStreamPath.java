@@ -102,7 +102,7 @@ final class DynamoDbStreamPath implements StreamAccessPath {
                 Optional.of(page.text("NextShardIterator")).filter(next -> !next.isEmpty()));
     }
 
-    private static StreamedChange toChange(String shard, Response.Done record) {
+    static StreamedChange toChange(String shard, Response.Done record) {
         Response.Done change = record.of("dynamodb");
         return new StreamedChange(
                 shard,

@@ -8,22 +8,18 @@ import io.kvasir.client.TakenChange;
 import io.kvasir.client.TakenChanges;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A consumer group of two members. Apart from redeliveries, it must receive the changes of each
-/// item exactly as the stream has them.
+/// A consumer group of two members, whose [Deliveries] are checked.
 final class GroupClient implements AutoCloseable {
     private static final String CHECKER = "consumer-groups";
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final int BATCH_CHANGES = 1_000;
 
     private final List<ChangeGroup> members;
     private final Recorder recorder;
-    private final Map<String, List<Received>> received = new LinkedHashMap<>();
+    private final Deliveries deliveries;
 
     /// @param client owned by the caller
     GroupClient(String table, KvasirClient client, Recorder recorder) {
@@ -32,7 +28,7 @@ final class GroupClient implements AutoCloseable {
                 List.of(
                         client.group(table, "verify"),
                         client.group(table, "verify").limit(BATCH_CHANGES));
-        recorder.compared(CHECKER, 0, List.of());
+        this.deliveries = new Deliveries(CHECKER, recorder);
     }
 
     List<Step> steps() {
@@ -48,36 +44,22 @@ final class GroupClient implements AutoCloseable {
         Thread.sleep(PAUSE);
     }
 
-    private synchronized void receive(TakenChanges batch) {
+    private void receive(TakenChanges batch) {
         if (batch.isGap()) {
-            recorder.compared(CHECKER, 0, List.of("a gap was reported in " + batch.shardId()));
+            deliveries.violated("a gap was reported in " + batch.shardId());
         }
         for (TakenChange each : batch.changes()) {
-            BigInteger sequence = new BigInteger(each.sequenceNumber());
-            List<Received> ofItem =
-                    received.computeIfAbsent(
-                            StreamedChange.name(each.change().key()), _ -> new ArrayList<>());
-            if (ofItem.isEmpty() || ofItem.getLast().sequence().compareTo(sequence) < 0) {
-                ofItem.add(new Received(sequence, 0));
-            }
+            deliveries.add(
+                    StreamedChange.name(each.change().key()),
+                    new BigInteger(each.sequenceNumber()));
         }
     }
 
     /// Takes the remaining changes after the members' threads have ended, and compares.
     void finish(Map<String, List<Received>> stream) throws InterruptedException {
-        Map<String, List<Received>> expected = new LinkedHashMap<>(stream);
-        expected.replaceAll((_, changes) ->
-                changes.stream().map(each -> new Received(each.sequence(), 0)).toList());
         members.getFirst().close();
-        long end = Recorder.now() + TIMEOUT.toNanos();
-        while (!received.equals(expected) && Recorder.now() - end < 0) {
-            take(members.getLast());
-        }
+        deliveries.finish(stream, Deliveries.TIMEOUT, () -> take(members.getLast()));
         close();
-        recorder.compared(
-                CHECKER,
-                received.values().stream().mapToLong(List::size).sum(),
-                StreamClient.differences("the group", received, expected));
     }
 
     @Override

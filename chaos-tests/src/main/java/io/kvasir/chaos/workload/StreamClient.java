@@ -159,7 +159,7 @@ final class StreamClient implements Step {
         return Optional.ofNullable(finalChanges.get(table));
     }
 
-    private static List<Item> items(String table, KvasirClient client) {
+    static List<Item> items(String table, KvasirClient client) {
         return client.pages(Scan.of(table).strong().limit(PAGE_ITEMS)).items().toList();
     }
 

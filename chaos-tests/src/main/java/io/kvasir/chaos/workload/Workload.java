@@ -50,6 +50,11 @@ public final class Workload implements AutoCloseable {
     private final Recorder recorder;
     private final Switchable<KvasirClient> client;
     private final List<String> tables = new ArrayList<>();
+    private final String dataTable;
+    private final String collectionTable;
+    private final String cachedTable;
+    private final String expiringTable;
+    private final String indexedTable;
     private final List<AccessPath> paths = new ArrayList<>();
     private final List<DynamoDbCaller> callers = new ArrayList<>();
     private final ClientThreads threads;
@@ -67,6 +72,7 @@ public final class Workload implements AutoCloseable {
     private final CacheClients cached;
     private Optional<StreamClient> streams = Optional.empty();
     private Optional<GroupClient> group = Optional.empty();
+    private Optional<TriggerClient> trigger = Optional.empty();
     private final List<Step> optionalSteps = new ArrayList<>();
     private boolean isLatest;
 
@@ -94,6 +100,11 @@ public final class Workload implements AutoCloseable {
         for (int i = 1; i <= plan.tables(); i++) {
             tables.add(plan.prefix() + i);
         }
+        this.dataTable = plan.prefix() + "data";
+        this.collectionTable = plan.prefix() + "collections";
+        this.cachedTable = plan.prefix() + "cached";
+        this.expiringTable = plan.prefix() + "expiring";
+        this.indexedTable = plan.prefix() + "indexed";
         this.keys = new KeyPool(tables, KEYS_PER_TABLE);
         this.lists = new ListKeys(tables);
         this.probes = new Probes(tables, core::map, threads);
@@ -105,46 +116,25 @@ public final class Workload implements AutoCloseable {
                         plan.prefix() + "limited-", core.data(), random("throttles"), recorder);
         this.collections =
                 new CollectionClient(
-                        collectionTable(), connect(TIMEOUT), random("collections"), recorder);
+                        collectionTable, connect(TIMEOUT), random("collections"), recorder);
         this.dataSet =
                 new DataSetClient(
-                        dataTable(),
+                        dataTable,
                         new DataSet(plan.seed().fork("data"), plan.items()),
                         connect(FINAL_TIMEOUT),
                         random("data"),
                         recorder);
         this.expiring =
-                new TtlClient(expiringTable(), connect(FINAL_TIMEOUT), random("expiry"), recorder);
-        this.indexed =
-                new IndexClient(indexedTable(), connect(TIMEOUT), random("indexes"), recorder);
+                new TtlClient(expiringTable, connect(FINAL_TIMEOUT), random("expiry"), recorder);
+        this.indexed = new IndexClient(indexedTable, connect(TIMEOUT), random("indexes"), recorder);
         this.sizes = new SizeReader(core.tables(), client, recorder);
         this.cached =
                 new CacheClients(
-                        cachedTable(),
+                        cachedTable,
                         KvasirClient.builder().endpoints(endpoints).timeout(TIMEOUT),
                         connections,
                         core,
                         recorder);
-    }
-
-    private String dataTable() {
-        return plan.prefix() + "data";
-    }
-
-    private String collectionTable() {
-        return plan.prefix() + "collections";
-    }
-
-    private String cachedTable() {
-        return plan.prefix() + "cached";
-    }
-
-    private String expiringTable() {
-        return plan.prefix() + "expiring";
-    }
-
-    private String indexedTable() {
-        return plan.prefix() + "indexed";
     }
 
     private RandomGenerator random(String part) {
@@ -177,12 +167,12 @@ public final class Workload implements AutoCloseable {
                 Optional.of(tables.subList(0, streamed))
                         .filter(some -> !some.isEmpty())
                         .map(this::streamClient);
-        create(collectionTable(), CollectionClient.SCHEMA);
-        create(dataTable(), ItemPlace.SCHEMA);
-        create(cachedTable(), CacheClients.SCHEMA);
+        create(collectionTable, CollectionClient.SCHEMA);
+        create(dataTable, ItemPlace.SCHEMA);
+        create(cachedTable, CacheClients.SCHEMA);
         cached.open(client.get());
         if (isLatest) {
-            create(expiringTable(), ItemPlace.SCHEMA);
+            create(expiringTable, ItemPlace.SCHEMA);
             expiring.open();
             indexed.open(level.has(Level.VECTOR_INDEXES));
         }
@@ -192,9 +182,9 @@ public final class Workload implements AutoCloseable {
         dataSet.load();
     }
 
-    /// Adds the clients of policies, queues, consumer groups and monitoring. Called after
-    /// [#prepare].
-    public void prepareAllFeatures(Credentials tenant, Runnable scrapeMetrics) {
+    /// Adds the clients of policies, queues, consumer groups, triggers, exports and monitoring.
+    /// Called after [#prepare].
+    public void prepareAllFeatures(Credentials tenant, Runnable scrapeMetrics, String webhookHost) {
         String table = plan.prefix() + "access";
         AccessClient access =
                 new AccessClient(table, dynamoDb(Optional.of(tenant)), random("access"), recorder);
@@ -204,9 +194,10 @@ public final class Workload implements AutoCloseable {
                         new AccessClient(
                                 table, dynamoDb(Optional.empty()), random("sessions"), recorder),
                         recorder));
-        try (var admin = new DynamoDbCaller(dynamoDbEndpoints, connections, FINAL_TIMEOUT)) {
-            access.open(admin);
-        }
+        var admin = new DynamoDbCaller(dynamoDbEndpoints, connections, FINAL_TIMEOUT);
+        callers.add(admin);
+        access.open(admin);
+        backups.exportThrough(admin);
         QueueClient queue = new QueueClient(plan.prefix() + "queue", client.get(), recorder);
         queue.open();
         RandomGenerator writes = random("queue writes");
@@ -216,6 +207,14 @@ public final class Workload implements AutoCloseable {
         optionalSteps.add(() -> monitor(scrapeMetrics));
         group = Optional.of(new GroupClient(tables.getFirst(), client.get(), recorder));
         optionalSteps.addAll(group.get().steps());
+        trigger =
+                Optional.of(
+                        new TriggerClient(
+                                tables.getFirst(),
+                                client.get(),
+                                webhookHost,
+                                random("webhook"),
+                                recorder));
     }
 
     private void monitor(Runnable scrapeMetrics) throws InterruptedException {
@@ -267,12 +266,12 @@ public final class Workload implements AutoCloseable {
     public void removeTables() {
         tables.forEach(client.get()::deleteTable);
         throttled.tables().forEach(client.get()::deleteTable);
-        client.get().deleteTable(collectionTable());
-        client.get().deleteTable(dataTable());
-        client.get().deleteTable(cachedTable());
+        client.get().deleteTable(collectionTable);
+        client.get().deleteTable(dataTable);
+        client.get().deleteTable(cachedTable);
         if (isLatest) {
-            client.get().deleteTable(expiringTable());
-            client.get().deleteTable(indexedTable());
+            client.get().deleteTable(expiringTable);
+            client.get().deleteTable(indexedTable);
         }
     }
 
@@ -451,9 +450,10 @@ public final class Workload implements AutoCloseable {
         var changes = streams.flatMap(readers -> readers.finalChanges(tables.getFirst()));
         if (group.isPresent() && changes.isPresent()) {
             group.get().finish(changes.get());
+            trigger.orElseThrow().finish(changes.get());
         }
         List<String> counted = new ArrayList<>(tables);
-        counted.addAll(List.of(collectionTable(), dataTable()));
+        counted.addAll(List.of(collectionTable, dataTable));
         for (String table : counted) {
             if (!sizes.read(table)) {
                 unread.put("counts", table + " could not be read at the end");
@@ -495,6 +495,7 @@ public final class Workload implements AutoCloseable {
     public void close() {
         threads.close();
         group.ifPresent(GroupClient::close);
+        trigger.ifPresent(TriggerClient::close);
         paths.forEach(AccessPath::close);
         callers.forEach(DynamoDbCaller::close);
         backups.close();

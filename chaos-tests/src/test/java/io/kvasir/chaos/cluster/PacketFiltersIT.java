@@ -78,7 +78,7 @@ class PacketFiltersIT {
     @Test
     void delaysPacketsUntilHealed() throws IOException {
         rejectedMillis();
-        filters.delay(SERVER, 300, 320);
+        filters.delay(SERVER, new DelayRange(300, 320));
         assertThat(rejectedMillis()).isGreaterThanOrEqualTo(300);
         filters.healAll();
         // One of them may be late for other reasons.

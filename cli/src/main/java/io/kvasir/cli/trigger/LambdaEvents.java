@@ -17,19 +17,19 @@ import java.util.List;
 import java.util.Optional;
 
 /// An encoder of a table's changes as AWS Lambda events, with the records of the DynamoDB endpoint.
-final class LambdaEvents {
+public final class LambdaEvents {
     private final KvasirClient client;
     private final TableArn arns;
 
     private volatile TableDescription table;
 
-    LambdaEvents(KvasirClient client, TableDescription table, String region) {
+    public LambdaEvents(KvasirClient client, TableDescription table, String region) {
         this.client = client;
         this.table = table;
         this.arns = new TableArn(region, TableArn.DEFAULT.account());
     }
 
-    EventFormat formatOf(TakenChanges batch) {
+    public EventFormat formatOf(TakenChanges batch) {
         return new Shard(
                 new StreamRecords(
                         table.name(), table.id(), stream(batch.stream()), batch.shardId(), arns));

@@ -1,6 +1,9 @@
 package io.kvasir.chaos.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -11,29 +14,29 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
-/// An OTLP/HTTP endpoint that counts the exports with a span of a Raft commit. Such a span shows
-/// that a trace was passed from a router to a node's log.
-public final class TraceCollector implements AutoCloseable {
-    private static final int EXPORT_BYTES_MAX = 4 << 20;
+/// An HTTP server of the run. Its handler gets one request at a time, and may block.
+public final class HttpEndpoint implements AutoCloseable {
+    private static final int REQUEST_BYTES_MAX = 64 << 20;
 
     private final EventLoopGroup network =
             new MultiThreadIoEventLoopGroup(
-                    1, new DefaultThreadFactory("traces", true), NioIoHandler.newFactory());
-    private final AtomicLong commits = new AtomicLong();
+                    1, new DefaultThreadFactory("http", true), NioIoHandler.newFactory());
+    private final Function<FullHttpRequest, FullHttpResponse> handler;
     private final String url;
 
-    public TraceCollector(String host) {
+    public HttpEndpoint(String host, Function<FullHttpRequest, FullHttpResponse> handler) {
+        this.handler = handler;
         Channel bound =
                 new ServerBootstrap()
                         .group(network)
@@ -45,8 +48,9 @@ public final class TraceCollector implements AutoCloseable {
                                         channel.pipeline()
                                                 .addLast(
                                                         new HttpServerCodec(),
-                                                        new HttpObjectAggregator(EXPORT_BYTES_MAX),
-                                                        new Exports());
+                                                        new HttpServerKeepAliveHandler(),
+                                                        new HttpObjectAggregator(REQUEST_BYTES_MAX),
+                                                        new Requests());
                                     }
                                 })
                         .bind(host, 0)
@@ -55,12 +59,20 @@ public final class TraceCollector implements AutoCloseable {
         url = "http://" + host + ":" + ((InetSocketAddress) bound.localAddress()).getPort();
     }
 
-    public String url() {
-        return url;
+    public static FullHttpResponse response(HttpResponseStatus status, String body) {
+        return response(status, body.getBytes(UTF_8));
     }
 
-    public long commits() {
-        return commits.get();
+    static FullHttpResponse response(HttpResponseStatus status, byte[] body) {
+        var response =
+                new DefaultFullHttpResponse(
+                        HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
+        HttpUtil.setContentLength(response, body.length);
+        return response;
+    }
+
+    public String url() {
+        return url;
     }
 
     @Override
@@ -68,16 +80,13 @@ public final class TraceCollector implements AutoCloseable {
         var _ = network.shutdownGracefully();
     }
 
-    private final class Exports extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-            if (request.content().toString(StandardCharsets.ISO_8859_1).contains("raft.commit")) {
-                commits.incrementAndGet();
+            // The body of a request whose connection broke is incomplete.
+            if (request.decoderResult().isSuccess()) {
+                var _ = context.writeAndFlush(handler.apply(request));
             }
-            HttpResponse response =
-                    new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-            HttpUtil.setContentLength(response, 0);
-            var _ = context.writeAndFlush(response);
         }
 
         /// Faults break connections.
