@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kvasir-testkit</artifactId>
-  <description>For tests: virtual clock, simulated log and network, history checkers, seeded generators.</description>
+  <description>For tests: virtual clock, simulated log and network, history checkers.</description>
 
   <properties>
     <!-- These tests run long enough to benefit from the optimizing JIT compiler. -->
