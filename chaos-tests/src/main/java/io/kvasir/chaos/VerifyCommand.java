@@ -8,8 +8,8 @@ import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.run.BackendKind;
 import io.kvasir.chaos.run.ExistingCluster;
-import io.kvasir.chaos.run.Mutation;
 import io.kvasir.chaos.run.Mutations;
+import io.kvasir.chaos.run.SafeguardMutation;
 import io.kvasir.chaos.run.Topology;
 import io.kvasir.chaos.run.VerifyOptions;
 import io.kvasir.chaos.run.VerifyRun;
@@ -241,7 +241,7 @@ public final class VerifyCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description = "Run only these mutation tests.")
-    private @Nullable List<Mutation> only;
+    private @Nullable List<SafeguardMutation> only;
 
     public VerifyCommand(Screen screen) {
         this.screen = screen;
@@ -326,7 +326,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     private boolean mutated(Path work) throws Exception {
-        List<Mutation> wanted = only == null ? List.of(Mutation.values()) : only;
+        List<SafeguardMutation> wanted = only == null ? List.of(SafeguardMutation.values()) : only;
         List<Mutations.Line> lines = new Mutations(work, seedOrFresh(), log()).run(wanted);
         TextTable table = new TextTable(List.of("mutation", "shown by", "result", "how"));
         for (Mutations.Line line : lines) {
@@ -338,7 +338,7 @@ public final class VerifyCommand implements Callable<Integer> {
                             line.how()));
         }
         screen.out().print(table.rendered(0));
-        Mutation.notShown()
+        SafeguardMutation.notShown()
                 .forEach(safeguard ->
                         screen.out().println(safeguard.word() + ": has no mutation test yet"));
         return lines.stream().noneMatch(line -> line.result() == Mutations.Result.MISSED);

@@ -6,9 +6,9 @@ import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.transfer.Transfers;
+import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.Features;
-import io.kvasir.router.dynamodb.Operations;
-import io.kvasir.router.dynamodb.operation.Operation;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.routing.DataPlane;
@@ -33,8 +33,8 @@ class DynamoDbDocumentTest {
     private static final Markdown DOCUMENT =
             Markdown.of(Repository.ROOT.resolve("docs/DYNAMODB.md"));
 
-    private static final Operations OPERATIONS =
-            Operations.of(
+    private static final ApiOperations OPERATIONS =
+            ApiOperations.of(
                     unasked(DataPlane.class),
                     unasked(TableAdmin.class),
                     unasked(ChangeStreams.class),
@@ -83,7 +83,7 @@ class DynamoDbDocumentTest {
 
         assertThat(described.keySet()).containsExactlyInAnyOrderElementsOf(OPERATIONS.names());
         described.forEach((name, parameters) -> {
-            Operation operation = Objects.requireNonNull(OPERATIONS.find(name));
+            ApiOperation operation = Objects.requireNonNull(OPERATIONS.find(name));
             assertThat(parameters)
                     .as(name)
                     .containsExactlyInAnyOrderElementsOf(
@@ -121,6 +121,6 @@ class DynamoDbDocumentTest {
 
     @Test
     void everyOperationThatIsNotSupportedIsNamed() {
-        assertThat(DOCUMENT.spans()).containsAll(Operations.NOT_SUPPORTED);
+        assertThat(DOCUMENT.spans()).containsAll(ApiOperations.NOT_SUPPORTED);
     }
 }

@@ -13,7 +13,7 @@ public interface Backend extends AutoCloseable {
     void prepare(LocalCluster servers);
 
     /// The network between servers; empty if it does not support faults.
-    Optional<Network> network();
+    Optional<ServerLinks> network();
 
     /// The mount namespace of the servers' disks. Available after `prepare`.
     MountNamespace mounts();

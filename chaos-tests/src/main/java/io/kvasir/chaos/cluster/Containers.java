@@ -93,7 +93,7 @@ public final class Containers implements Backend {
         for (ServerProcess server : servers.servers()) {
             addresses.put(server.name(), subnet + number++);
         }
-        addresses.put(Network.CLIENTS, subnet + GATEWAY);
+        addresses.put(ServerLinks.CLIENTS, subnet + GATEWAY);
         network =
                 Optional.of(
                         org.testcontainers.containers.Network.builder()
@@ -166,7 +166,7 @@ public final class Containers implements Backend {
     }
 
     @Override
-    public Optional<Network> network() {
+    public Optional<ServerLinks> network() {
         return Optional.of(filters);
     }
 

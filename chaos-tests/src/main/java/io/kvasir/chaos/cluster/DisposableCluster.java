@@ -100,7 +100,7 @@ public final class DisposableCluster implements AutoCloseable {
     }
 
     private void separate(List<List<ServerProcess>> groups, DelayRange delay) {
-        Network network = backend.network().orElseThrow();
+        ServerLinks network = backend.network().orElseThrow();
         for (List<ServerProcess> group : groups) {
             group.forEach(server -> network.separate(server.name(), namesOutside(group), delay));
         }

@@ -61,7 +61,7 @@ public final class DisposableRegions implements AutoCloseable {
                 from.getValue()
                         .backend()
                         .network()
-                        .map(Network::clientsAddress)
+                        .map(ServerLinks::clientsAddress)
                         .orElse("127.0.0.1");
         List<TcpProxy> proxies = new ArrayList<>();
         links.add(new Link(from.getKey(), to.getKey(), proxies));

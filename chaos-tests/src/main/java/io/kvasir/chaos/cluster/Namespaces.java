@@ -116,7 +116,7 @@ public final class Namespaces implements Backend {
         ip("-n", HUB, "link", "set", "clients", "master", "br0", "up");
         ip("addr", "add", subnet + CLIENTS_ADDRESS + "/24", "dev", outside);
         ip("link", "set", outside, "up");
-        addresses.put(Network.CLIENTS, subnet + CLIENTS_ADDRESS);
+        addresses.put(ServerLinks.CLIENTS, subnet + CLIENTS_ADDRESS);
     }
 
     private void join(ServerProcess server, int number) {
@@ -132,7 +132,7 @@ public final class Namespaces implements Backend {
     }
 
     @Override
-    public Optional<Network> network() {
+    public Optional<ServerLinks> network() {
         return Optional.of(filters);
     }
 

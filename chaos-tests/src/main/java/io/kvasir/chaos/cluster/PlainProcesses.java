@@ -24,7 +24,7 @@ public final class PlainProcesses implements Backend {
     }
 
     @Override
-    public Optional<Network> network() {
+    public Optional<ServerLinks> network() {
         return Optional.empty();
     }
 

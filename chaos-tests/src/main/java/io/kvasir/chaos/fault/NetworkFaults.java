@@ -2,7 +2,7 @@ package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.DelayRange;
 import io.kvasir.chaos.cluster.DisposableCluster;
-import io.kvasir.chaos.cluster.Network;
+import io.kvasir.chaos.cluster.ServerLinks;
 import io.kvasir.launcher.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,13 +26,13 @@ final class NetworkFaults {
     private final DisposableCluster cluster;
     private final TargetSelector aim;
     private final RandomGenerator random;
-    private final Network network;
+    private final ServerLinks network;
 
     NetworkFaults(
             DisposableCluster cluster,
             TargetSelector aim,
             RandomGenerator random,
-            Network network) {
+            ServerLinks network) {
         this.cluster = cluster;
         this.aim = aim;
         this.random = random;
@@ -142,7 +142,7 @@ final class NetworkFaults {
                 leader.name(),
                 () -> {
                     cluster.routers().forEach(router -> both(leader.name(), router.name()));
-                    both(leader.name(), Network.CLIENTS);
+                    both(leader.name(), ServerLinks.CLIENTS);
                 });
     }
 

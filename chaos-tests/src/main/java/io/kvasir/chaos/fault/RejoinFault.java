@@ -2,7 +2,7 @@ package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
-import io.kvasir.chaos.cluster.Network;
+import io.kvasir.chaos.cluster.ServerLinks;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -34,7 +34,7 @@ final class RejoinFault {
     private static final long LASTS_MILLIS_MAX = 10_000;
 
     private final ClusterWatch watch;
-    private final Network network;
+    private final ServerLinks network;
     private final List<String> nodes;
     private final long partition;
     private final String returning;
@@ -45,7 +45,7 @@ final class RejoinFault {
     private RejoinFault(
             DisposableCluster cluster,
             ClusterWatch watch,
-            Network network,
+            ServerLinks network,
             Partition partition,
             RandomGenerator random) {
         this.watch = watch;
@@ -71,7 +71,7 @@ final class RejoinFault {
             ClusterWatch watch,
             Partition partition,
             RandomGenerator random) {
-        Network network = cluster.backend().network().orElseThrow();
+        ServerLinks network = cluster.backend().network().orElseThrow();
         RejoinFault fault = new RejoinFault(cluster, watch, network, partition, random);
         return new Fault(
                 "partition %d from %s to %s and back, %s partitioned off"

@@ -1,7 +1,7 @@
 package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.DisposableCluster;
-import io.kvasir.chaos.cluster.Network;
+import io.kvasir.chaos.cluster.ServerLinks;
 import io.kvasir.launcher.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,10 +33,10 @@ final class ZoneFaults {
 
     /// The run's clients are outside the zone.
     Fault isolated() {
-        Network network = cluster.backend().network().orElseThrow();
+        ServerLinks network = cluster.backend().network().orElseThrow();
         List<ServerProcess> zone = zone();
         List<String> outside = new ArrayList<>(cluster.namesOutside(zone));
-        outside.add(Network.CLIENTS);
+        outside.add(ServerLinks.CLIENTS);
         return fault(
                 zone,
                 server ->

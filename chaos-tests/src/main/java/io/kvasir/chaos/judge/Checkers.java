@@ -46,7 +46,7 @@ public final class Checkers {
                         evidence.faults(),
                         evidence.lacks()));
         if (!recorder.ttlReads().isEmpty()) {
-            verdicts.put("expiry", TtlTimes.check(recorder.ttlReads(), evidence.faults()));
+            verdicts.put("expiry", ExpiryCheck.check(recorder.ttlReads(), evidence.faults()));
         }
         Verdict versions = VersionTimes.check(evidence.history().operations());
         if (!versions.equals(new Verdict.Holds(0))) {

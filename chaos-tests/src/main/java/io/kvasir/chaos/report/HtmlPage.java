@@ -86,7 +86,7 @@ final class HtmlPage {
                 .append(" s of workload from ")
                 .append(run.startedAt())
                 .append(", ")
-                .append(Counts.of(run.events()).total())
+                .append(OperationCounts.of(run.events()).total())
                 .append(" operations, ")
                 .append(run.faults().size())
                 .append(" faults.</p>\n<p>Features: ")
@@ -190,7 +190,7 @@ final class HtmlPage {
                     .append("</th>");
         }
         html.append("</tr>\n");
-        Counts.of(run.events())
+        OperationCounts.of(run.events())
                 .byKind()
                 .forEach((kind, endings) ->
                         row(

@@ -27,7 +27,7 @@ final class VerdictJson {
                 .put("workloadMs", (run.endNanos() - run.startNanos()) / NANOS_PER_MS)
                 .put("mapLooks", run.mapLooks())
                 .put("checkers", checkers(run.judgement()))
-                .putAll(counts(Counts.of(run.events())))
+                .putAll(counts(OperationCounts.of(run.events())))
                 .putAll(faults(run))
                 .indentedText();
     }
@@ -48,7 +48,7 @@ final class VerdictJson {
         };
     }
 
-    private static JsonObject counts(Counts counts) {
+    private static JsonObject counts(OperationCounts counts) {
         JsonObject byKind = Json.object();
         for (var kind : counts.byKind().entrySet()) {
             JsonObject byEnding = Json.object();

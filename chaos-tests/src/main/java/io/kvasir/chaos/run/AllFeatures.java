@@ -7,7 +7,7 @@ import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.FakeBucket;
 import io.kvasir.chaos.cluster.HttpEndpoint;
-import io.kvasir.chaos.cluster.Network;
+import io.kvasir.chaos.cluster.ServerLinks;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.InstalledCertificates;
 import io.kvasir.chaos.workload.Recorder;
@@ -117,7 +117,7 @@ final class AllFeatures implements AutoCloseable {
 
     /// The address at which servers reach this process.
     String host() {
-        return cluster.backend().network().map(Network::clientsAddress).orElse("127.0.0.1");
+        return cluster.backend().network().map(ServerLinks::clientsAddress).orElse("127.0.0.1");
     }
 
     /// The bucket's objects are in the archive directory, so an outage of that fails every request.

@@ -48,7 +48,7 @@ public final class Mutations {
     }
 
     /// @param how what detected the mutation and after how long, or why it was skipped
-    public record Line(Mutation mutation, Result result, String how) {}
+    public record Line(SafeguardMutation mutation, Result result, String how) {}
 
     /// The outcome of one mutation test.
     public enum Result {
@@ -57,9 +57,9 @@ public final class Mutations {
         NOT_RUN
     }
 
-    public List<Line> run(List<Mutation> wanted) throws Exception {
+    public List<Line> run(List<SafeguardMutation> wanted) throws Exception {
         List<Line> lines = new ArrayList<>();
-        for (Mutation mutation : wanted) {
+        for (SafeguardMutation mutation : wanted) {
             Optional<String> missing = missing(mutation);
             Line line =
                     missing.isPresent()
@@ -71,7 +71,7 @@ public final class Mutations {
         return lines;
     }
 
-    private static Optional<String> missing(Mutation mutation) {
+    private static Optional<String> missing(SafeguardMutation mutation) {
         boolean disks =
                 mutation.faults().stream()
                         .anyMatch(kind ->
@@ -83,12 +83,12 @@ public final class Mutations {
         };
     }
 
-    private Line tried(Mutation mutation) throws Exception {
+    private Line tried(SafeguardMutation mutation) throws Exception {
         long start = System.nanoTime();
         Optional<String> caught = Optional.empty();
         for (int i = 0; i < ATTEMPTS_MAX && caught.isEmpty(); i++) {
             caught =
-                    mutation.means() == Mutation.Environment.SIMULATION
+                    mutation.means() == SafeguardMutation.Environment.SIMULATION
                             ? simulated(mutation, i)
                             : onProcesses(mutation, i);
         }
@@ -98,7 +98,7 @@ public final class Mutations {
     }
 
     /// Runs the simulation in a separate JVM, because the property is read only once.
-    private Optional<String> simulated(Mutation mutation, int attempt) throws IOException {
+    private Optional<String> simulated(SafeguardMutation mutation, int attempt) throws IOException {
         Path output = work.resolve(mutation.name() + ".out");
         Process process =
                 new ProcessBuilder(simulation(mutation, seed.fork("attempt-" + attempt)))
@@ -123,7 +123,7 @@ public final class Mutations {
         }
     }
 
-    private static List<String> simulation(Mutation mutation, Seed first) {
+    private static List<String> simulation(SafeguardMutation mutation, Seed first) {
         List<String> command =
                 new ArrayList<>(
                         Build.present()
@@ -150,7 +150,7 @@ public final class Mutations {
         return command;
     }
 
-    private Optional<String> onProcesses(Mutation mutation, int attempt) throws Exception {
+    private Optional<String> onProcesses(SafeguardMutation mutation, int attempt) throws Exception {
         String name = mutation.name() + "-" + attempt;
         VerifyOptions options =
                 new VerifyOptions(
@@ -161,7 +161,7 @@ public final class Mutations {
                         Optional.empty(),
                         mutation.faults(),
                         mutation.faultsText(),
-                        mutation.means() == Mutation.Environment.NAMESPACES
+                        mutation.means() == SafeguardMutation.Environment.NAMESPACES
                                 ? BackendKind.NAMESPACES
                                 : BackendKind.PROCESSES,
                         NODES,
@@ -172,7 +172,7 @@ public final class Mutations {
                         Optional.empty(),
                         /* tlsRollout= */ false,
                         /* allFeatures= */ false,
-                        /* leaderLeases= */ mutation == Mutation.LEASE_EXPIRY,
+                        /* leaderLeases= */ mutation == SafeguardMutation.LEASE_EXPIRY,
                         Topology.ONE_REGION);
         Verdicts judgement = new VerifyRun(options, line -> log.accept("  " + line)).run();
         return judgement.verdicts().entrySet().stream()

@@ -7,7 +7,7 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.PartitionState;
-import io.kvasir.node.partition.stream.Shard;
+import io.kvasir.node.partition.stream.ShardSpan;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Change;
@@ -39,7 +39,7 @@ final class ShardReader {
     private final KeyspaceId table;
     private final Supplier<List<Replica>> serving;
     private final RandomGenerator random;
-    private final Map<String, Shard> shards = new TreeMap<>();
+    private final Map<String, ShardSpan> shards = new TreeMap<>();
 
     /// For each shard, the version from which more changes may follow.
     private final Map<String, Long> next = new TreeMap<>();
@@ -89,7 +89,7 @@ final class ShardReader {
                     .flatMap(stream -> stream.shardsOf(state.range()).stream())
                     .forEach(shard -> shards.merge(shard.id(), shard, ShardReader::closed));
         }
-        for (Shard shard : List.copyOf(shards.values())) {
+        for (ShardSpan shard : List.copyOf(shards.values())) {
             boolean isNext = shard.parent().map(this::isRead).orElse(true);
             if (isNext && !isRead(shard.id())) {
                 read(shard);
@@ -97,16 +97,16 @@ final class ShardReader {
         }
     }
 
-    private static Shard closed(Shard one, Shard other) {
+    private static ShardSpan closed(ShardSpan one, ShardSpan other) {
         return one.isOpen() ? other : one;
     }
 
     private boolean isRead(String id) {
-        Shard shard = shards.get(id);
+        ShardSpan shard = shards.get(id);
         return shard != null && !shard.isOpen() && next.getOrDefault(id, 0L) > shard.closed();
     }
 
-    private void read(Shard shard) {
+    private void read(ShardSpan shard) {
         long from = next.getOrDefault(shard.id(), 0L);
         List<Change> changes = new ArrayList<>();
         long complete = Long.MAX_VALUE;
@@ -144,7 +144,7 @@ final class ShardReader {
     }
 
     /// @param rest the start of the shard's keys that no response has covered yet
-    private static boolean hasResponse(Shard shard, Bytes rest, Bytes key) {
+    private static boolean hasResponse(ShardSpan shard, Bytes rest, Bytes key) {
         return shard.range().contains(key) && key.compareTo(rest) < 0;
     }
 
@@ -155,7 +155,7 @@ final class ShardReader {
     }
 
     /// Sends the request synchronously on this thread; nothing in it blocks.
-    private @Nullable ReadChangesResponse request(PartitionState owners, Shard shard, long from) {
+    private @Nullable ReadChangesResponse request(PartitionState owners, ShardSpan shard, long from) {
         String node = nodes.names.get(random.nextInt(nodes.names.size()));
         ReadChangesRequest request =
                 ReadChangesRequest.newBuilder()

@@ -20,7 +20,7 @@ import io.kvasir.node.partition.command.WriteCommand.RequestToken;
 import io.kvasir.node.partition.command.WriteCommand.ReturnedAttributes;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.StoredItem;
-import io.kvasir.node.proposer.WriteReply;
+import io.kvasir.node.proposer.WriteOutcomes;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.ItemCodec;
@@ -230,7 +230,7 @@ final class SimulatedClient {
                     reply -> callback.accept(result(reply)));
         }
 
-        private Result result(WriteReply reply) {
+        private Result result(WriteOutcomes reply) {
             // A retry may receive the outcome of an earlier entry.
             long index = attempts == 1 ? reply.appliedIndex() : 0;
             return switch (reply.outcomes().getFirst()) {

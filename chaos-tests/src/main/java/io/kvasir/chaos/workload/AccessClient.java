@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 /// A client whose user may access only the key `own`, in a table whose resource policy denies
 /// deletes. Faults may fail its requests, but never change what it is allowed to do.
 record AccessClient(String table, DynamoDbCaller tenant, RandomGenerator random, Recorder recorder)
-        implements Step {
+        implements ClientStep {
     private static final String CHECKER = "access-control";
     static final Duration PAUSE = Duration.ofMillis(200);
     private static final List<String> OPERATIONS = List.of("GetItem", "PutItem", "DeleteItem");

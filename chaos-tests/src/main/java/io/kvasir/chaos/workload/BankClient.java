@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
 
 /// A client that transfers money between accounts in several partitions and reads all accounts
 /// atomically. The total must never change.
-final class BankClient implements Step {
+final class BankClient implements ClientStep {
     static final int ACCOUNTS = 8;
     static final long OPENING = 100;
     private static final int AMOUNT_MAX = 20;

@@ -105,9 +105,9 @@ final class CacheClients implements AutoCloseable {
     }
 
     /// The writer and each reader, to be run on threads of their own.
-    List<Step> steps(Function<String, RandomGenerator> randoms) {
+    List<ClientStep> steps(Function<String, RandomGenerator> randoms) {
         RandomGenerator writing = randoms.apply("cache writer");
-        List<Step> steps = new ArrayList<>(List.<Step>of(() -> write(writing)));
+        List<ClientStep> steps = new ArrayList<>(List.<ClientStep>of(() -> write(writing)));
         for (Reader reader : readers) {
             RandomGenerator random = randoms.apply("cache reader " + steps.size());
             steps.add(() ->

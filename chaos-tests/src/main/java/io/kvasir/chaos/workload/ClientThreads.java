@@ -25,7 +25,7 @@ final class ClientThreads implements AutoCloseable {
         pauseNanosMean = TimeUnit.SECONDS.toNanos(clients) / stepsPerSecond;
     }
 
-    void start(String name, RandomGenerator random, Step step) {
+    void start(String name, RandomGenerator random, ClientStep step) {
         threads.add(Thread.ofVirtual().name("workload-" + name).start(() -> repeat(random, step)));
     }
 
@@ -34,7 +34,7 @@ final class ClientThreads implements AutoCloseable {
         this.relaxed = relaxed;
     }
 
-    private void repeat(RandomGenerator random, Step step) {
+    private void repeat(RandomGenerator random, ClientStep step) {
         try {
             while (!stopping) {
                 step.run();

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 /// A client that adds items to a collection, never removes any, and reads the whole collection page
 /// by page. Every read must contain all earlier items, once and in order. Sort keys are numbers,
 /// including negative ones.
-final class CollectionClient implements Step {
+final class CollectionClient implements ClientStep {
     static final String KEY = "k";
     static final String SORT = "s";
     static final KeySchema SCHEMA = KeySchema.of(KEY, KeyType.S, SORT, KeyType.N);

@@ -24,7 +24,7 @@ import java.util.stream.StreamSupport;
 
 /// A client that loads a data set before the first fault, reads items from it during the run, and
 /// reads all of it at the end.
-final class DataSetClient implements Step {
+final class DataSetClient implements ClientStep {
     private static final String CHECKER = "data-set";
     private static final int BATCH_ITEMS = 25;
     private static final int WRITERS = 8;

@@ -35,7 +35,7 @@ final class Deliveries {
     }
 
     /// Repeats a step until the whole stream has arrived or the time is up, and compares.
-    void finish(Map<String, List<Received>> stream, Duration timeout, Step step)
+    void finish(Map<String, List<Received>> stream, Duration timeout, ClientStep step)
             throws InterruptedException {
         Map<String, List<Received>> expected = new LinkedHashMap<>(stream);
         expected.replaceAll((_, changes) ->

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 
 /// A client that sends DynamoDB batch requests for the items that other clients access
 /// individually. Each write and read in a batch is checked as a separate operation.
-final class DynamoDbBatchClient implements Step {
+final class DynamoDbBatchClient implements ClientStep {
     private static final int ITEMS_MAX = 6;
     private static final String ACCESS_PATH = "dynamodb";
 

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 
 /// A client that reads and writes the transaction workload's lists with single requests to the
 /// DynamoDB endpoint. Each request is checked as a one-step transaction.
-final class DynamoDbListClient implements Step {
+final class DynamoDbListClient implements ClientStep {
     private static final String ACCESS_PATH = "dynamodb";
 
     private final int number;

@@ -31,8 +31,8 @@ final class GroupClient implements AutoCloseable {
         this.deliveries = new Deliveries(CHECKER, recorder);
     }
 
-    List<Step> steps() {
-        return members.stream().<Step>map(member -> () -> take(member)).toList();
+    List<ClientStep> steps() {
+        return members.stream().<ClientStep>map(member -> () -> take(member)).toList();
     }
 
     private void take(ChangeGroup member) throws InterruptedException {

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 
 /// A client that sends bursts of concurrent strong reads of one key, so that routing merges them.
 /// One of the callers writes the key first: its read must not share the result of an earlier call.
-final class HotKeyClient implements Step {
+final class HotKeyClient implements ClientStep {
     /// More than the reads that routing sends separately.
     private static final int CALLERS = 10;
 

@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
 /// A client that writes, moves and deletes items in a table with two GSIs, an LSI and a vector
 /// index, and reads the indexes in between. One GSI is added after the table has items, and is
 /// occasionally dropped and recreated.
-final class IndexClient implements Step {
+final class IndexClient implements ClientStep {
     static final KeySchema SCHEMA = KeySchema.of("k", KeyType.S, "s", KeyType.N);
 
     /// A sparse, keys-only index: not every item has a group.

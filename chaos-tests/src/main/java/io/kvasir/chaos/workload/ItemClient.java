@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A closed-loop client that runs single-item operations through one access path.
-final class ItemClient implements Step {
+final class ItemClient implements ClientStep {
     private static final int TOKEN_RETRIES_MAX = 3;
     private static final int TOKEN_PERCENT = 67;
     private static final int DUPLICATE_PERCENT = 5;

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /// An availability probe that continuously writes and reads its own item, to show when that item's
 /// partition is serving.
-final class ProbeClient implements Step {
+final class ProbeClient implements ClientStep {
     private final ItemPlace place;
     private final Supplier<AccessPath> path;
     private final Recorder recorder;

@@ -10,7 +10,7 @@ import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
 /// A client with temporary credentials. Every router, also after a restart, must give a session the
 /// permissions of its role until it expires, and none afterwards. No fault changes a router's
 /// clock.
-final class SessionClient implements Step {
+final class SessionClient implements ClientStep {
     private static final String CHECKER = "temporary-credentials";
     private static final String EXPIRED = "ExpiredTokenException";
     private static final List<String> REJECTIONS =

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 
 /// A client that follows, through several access paths at once, the streams of tables that other
 /// clients write to. At the end it rereads them from the beginning and compares.
-final class StreamClient implements Step {
+final class StreamClient implements ClientStep {
     /// The time allowed for replicas to catch up and for in-flight transactions to finish.
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -13,7 +13,7 @@ import java.util.Set;
 /// A client that creates a table, writes to it, protects it, deletes it, and recreates it under the
 /// same name. The new table must hold every acknowledged write and nothing from the old one, and a
 /// protected table must not be deleted.
-final class TableClient implements Step {
+final class TableClient implements ClientStep {
     private static final String CHECKER = "tables";
     private static final int ITEMS = 4;
     private static final int ATTEMPTS_MAX = 10;

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 /// A client that increments a counter in each of two tables far above their enforced limits, singly
 /// and in transactions. It checks that a throttled write never takes effect, and that a throttled
 /// read is not mistaken for a missing item.
-final class ThrottleClient implements Step {
+final class ThrottleClient implements ClientStep {
     private static final String CHECKER = "throttles";
 
     private static final Capacity LIMIT = new Capacity.OnDemand(2, 2);

@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
 
 /// A client that runs transactions over lists in several partitions: appends, atomic reads of
 /// several lists, and appends conditional on another list being unchanged (to expose write skew).
-final class TransactionClient implements Step {
+final class TransactionClient implements ClientStep {
     private static final int KEYS_MAX = 3;
     private static final String LIST = "l";
 

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 
 /// A client that writes items with a short TTL, extends some of them, and reads them before and
 /// after they expire.
-final class TtlClient implements Step {
+final class TtlClient implements ClientStep {
     private static final String ATTRIBUTE = "until";
     private static final int KNOWN_MAX = 100;
     private static final int SECONDS_MIN = 3;

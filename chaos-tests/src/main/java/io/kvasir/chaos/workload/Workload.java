@@ -73,7 +73,7 @@ public final class Workload implements AutoCloseable {
     private Optional<StreamClient> streams = Optional.empty();
     private Optional<GroupClient> group = Optional.empty();
     private Optional<TriggerClient> trigger = Optional.empty();
-    private final List<Step> optionalSteps = new ArrayList<>();
+    private final List<ClientStep> optionalSteps = new ArrayList<>();
     private boolean isLatest;
 
     /// @param endpoints the routers' gRPC addresses
@@ -203,7 +203,7 @@ public final class Workload implements AutoCloseable {
         RandomGenerator writes = random("queue writes");
         RandomGenerator reads = random("queue reads");
         optionalSteps.addAll(
-                List.<Step>of(access, () -> queue.write(writes), () -> queue.read(reads)));
+                List.<ClientStep>of(access, () -> queue.write(writes), () -> queue.read(reads)));
         optionalSteps.add(() -> monitor(scrapeMetrics));
         group = Optional.of(new GroupClient(tables.getFirst(), client.get(), recorder));
         optionalSteps.addAll(group.get().steps());
@@ -306,7 +306,7 @@ public final class Workload implements AutoCloseable {
         threads.start("throttles", seed.random("throttle pauses"), throttled);
         threads.start("data", seed.random("data pauses"), dataSet);
         threads.start("collections", seed.random("collection pauses"), collections);
-        List<Step> caching = cached.steps(seed::random);
+        List<ClientStep> caching = cached.steps(seed::random);
         for (int i = 0; i < caching.size(); i++) {
             threads.start("caches-" + i, seed.random("cache pauses " + i), caching.get(i));
         }
@@ -351,7 +351,7 @@ public final class Workload implements AutoCloseable {
         backups.finish();
     }
 
-    private Step itemClient(int number, RandomGenerator random) {
+    private ClientStep itemClient(int number, RandomGenerator random) {
         boolean byDynamoDb = number % 4 == 1 && !dynamoDbEndpoints.isEmpty();
         if (byDynamoDb && number > 4) {
             return new DynamoDbBatchClient(number, dynamoDb(), keys, random, recorder);

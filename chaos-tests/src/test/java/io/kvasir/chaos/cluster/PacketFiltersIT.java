@@ -37,7 +37,7 @@ class PacketFiltersIT {
         assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
         String subnet = Addresses.freeSubnet();
         addresses.put(SERVER, subnet + "1");
-        addresses.put(Network.CLIENTS, subnet + "254");
+        addresses.put(ServerLinks.CLIENTS, subnet + "254");
         Shell.run("ip", "netns", "add", space);
         Shell.run(
                 "ip", "link", "add", space, "type", "veth", "peer", "name", "eth0", "netns", space);
@@ -87,7 +87,7 @@ class PacketFiltersIT {
 
     @Test
     void cutLinkDropsPacketsUntilHealed() throws IOException {
-        filters.cut(SERVER, Network.CLIENTS);
+        filters.cut(SERVER, ServerLinks.CLIENTS);
         try (Socket socket = new Socket()) {
             assertThatThrownBy(() ->
                             socket.connect(new InetSocketAddress(addresses.get(SERVER), 9), 300))

@@ -20,9 +20,9 @@ class MutationsIT {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void detectsSimulatedMutations() throws Exception {
-        List<Mutation> simulated =
-                Arrays.stream(Mutation.values())
-                        .filter(mutation -> mutation.means() == Mutation.Environment.SIMULATION)
+        List<SafeguardMutation> simulated =
+                Arrays.stream(SafeguardMutation.values())
+                        .filter(mutation -> mutation.means() == SafeguardMutation.Environment.SIMULATION)
                         .toList();
         List<Mutations.Line> lines =
                 new Mutations(directory, new Seed(7).fork("mutations"), _ -> {}).run(simulated);

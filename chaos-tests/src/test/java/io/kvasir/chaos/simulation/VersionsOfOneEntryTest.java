@@ -17,7 +17,7 @@ import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.SystemCommand;
-import io.kvasir.node.proposer.WriteReply;
+import io.kvasir.node.proposer.WriteOutcomes;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.testkit.Seed;
@@ -47,7 +47,7 @@ class VersionsOfOneEntryTest {
                         new ProposerClock(
                                 simulation::nanoTime, () -> wallMs.addAndGet(1000), () -> 0));
 
-        WriteReply reply = write(leader, put("one"), put("two"));
+        WriteOutcomes reply = write(leader, put("one"), put("two"));
 
         assertThat(reply.outcomes()).hasOnlyElementsOfType(WriteOutcome.Done.class);
         List<Long> versions =
@@ -107,8 +107,8 @@ class VersionsOfOneEntryTest {
         return nodes.leaders().getFirst();
     }
 
-    private WriteReply write(Replica leader, WriteCommand... commands) {
-        CompletableFuture<WriteReply> reply =
+    private WriteOutcomes write(Replica leader, WriteCommand... commands) {
+        CompletableFuture<WriteOutcomes> reply =
                 leader.proposer()
                         .submit(
                                 List.of(commands),

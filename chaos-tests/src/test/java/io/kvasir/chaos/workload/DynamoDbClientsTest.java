@@ -121,7 +121,7 @@ class DynamoDbClientsTest {
                 .containsExactly("table-0", "table-0", "table-1", "table-1");
     }
 
-    private static void repeat(Step client) throws InterruptedException {
+    private static void repeat(ClientStep client) throws InterruptedException {
         for (int i = 0; i < STEPS; i++) {
             client.run();
         }

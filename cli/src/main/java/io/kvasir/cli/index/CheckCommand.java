@@ -11,9 +11,9 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
-import io.kvasir.engines.index.IndexCheck;
-import io.kvasir.engines.index.IndexCheck.Difference;
-import io.kvasir.engines.index.IndexCheck.Result;
+import io.kvasir.engines.index.OnlineIndexCheck;
+import io.kvasir.engines.index.OnlineIndexCheck.Difference;
+import io.kvasir.engines.index.OnlineIndexCheck.Result;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
 import java.io.IOException;
@@ -84,8 +84,8 @@ public final class CheckCommand implements Callable<Integer> {
 
     private boolean check(KvasirClient client, TableDescription described, TableIndex each)
             throws IOException, InterruptedException {
-        IndexCheck check =
-                new IndexCheck(client, described, each, Duration.ofSeconds(timeoutSeconds));
+        OnlineIndexCheck check =
+                new OnlineIndexCheck(client, described, each, Duration.ofSeconds(timeoutSeconds));
         long start = System.nanoTime();
         Result found =
                 ProgressDisplay.during(
@@ -113,7 +113,7 @@ public final class CheckCommand implements Callable<Integer> {
         String sum =
                 differences == 0
                         ? "no difference"
-                        : differences >= IndexCheck.DIFFERENCES_MAX
+                        : differences >= OnlineIndexCheck.DIFFERENCES_MAX
                                 ? differences + " differences; the check stopped at its limit"
                                 : differences + (differences == 1 ? " difference" : " differences");
         screen.out().printf("%s: %s; %,d items and entries read%n", name, sum, found.read());

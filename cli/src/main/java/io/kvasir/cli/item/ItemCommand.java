@@ -6,7 +6,7 @@ import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.ConsistencyOptions;
 import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.option.Output;
-import io.kvasir.cli.option.Placeholders;
+import io.kvasir.cli.option.PlaceholderOptions;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.DeleteItem;
 import io.kvasir.client.GetItem;
@@ -61,7 +61,7 @@ public final class ItemCommand {
             @Mixin Connection connection,
             @Mixin Output output,
             @Mixin Conditions conditions,
-            @Mixin Placeholders placeholders,
+            @Mixin PlaceholderOptions placeholders,
             @Mixin CapacityOption consumption,
             @Option(names = "--return-old", description = "Print the previous item.")
                     boolean returnOld,
@@ -96,7 +96,7 @@ public final class ItemCommand {
             @Mixin Connection connection,
             @Mixin Output output,
             @Mixin ConsistencyOptions reading,
-            @Mixin Placeholders placeholders,
+            @Mixin PlaceholderOptions placeholders,
             @Mixin CapacityOption consumption,
             @Option(
                             names = "--projection",
@@ -147,7 +147,7 @@ public final class ItemCommand {
             @Mixin Connection connection,
             @Mixin Output output,
             @Mixin Conditions conditions,
-            @Mixin Placeholders placeholders,
+            @Mixin PlaceholderOptions placeholders,
             @Mixin CapacityOption consumption,
             @Option(names = "--return-old", description = "Print the previous item.")
                     boolean returnOld,

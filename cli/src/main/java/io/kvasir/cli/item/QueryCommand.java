@@ -7,7 +7,7 @@ import io.kvasir.cli.option.IndexOption;
 import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.Paging;
-import io.kvasir.cli.option.Placeholders;
+import io.kvasir.cli.option.PlaceholderOptions;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PageResult;
@@ -39,7 +39,7 @@ public final class QueryCommand implements Callable<Integer> {
     @Mixin private Output output;
     @Mixin private ConsistencyOptions reading;
     @Mixin private Paging paging;
-    @Mixin private Placeholders placeholders;
+    @Mixin private PlaceholderOptions placeholders;
     @Mixin private CapacityOption consumption;
     @Mixin private IndexOption order;
 

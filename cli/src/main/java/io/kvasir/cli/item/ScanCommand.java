@@ -6,7 +6,7 @@ import io.kvasir.cli.option.ConsistencyOptions;
 import io.kvasir.cli.option.IndexOption;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.Paging;
-import io.kvasir.cli.option.Placeholders;
+import io.kvasir.cli.option.PlaceholderOptions;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PageResult;
@@ -32,7 +32,7 @@ public final class ScanCommand implements Callable<Integer> {
     @Mixin private Output output;
     @Mixin private ConsistencyOptions reading;
     @Mixin private Paging paging;
-    @Mixin private Placeholders placeholders;
+    @Mixin private PlaceholderOptions placeholders;
     @Mixin private CapacityOption consumption;
     @Mixin private IndexOption order;
 

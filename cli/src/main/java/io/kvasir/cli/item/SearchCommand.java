@@ -4,7 +4,7 @@ import io.kvasir.cli.option.CapacityOption;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.ConsistencyOptions;
 import io.kvasir.cli.option.Output;
-import io.kvasir.cli.option.Placeholders;
+import io.kvasir.cli.option.PlaceholderOptions;
 import io.kvasir.cli.option.ValueText;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
@@ -31,7 +31,7 @@ public final class SearchCommand implements Callable<Integer> {
     @Mixin private Connection connection;
     @Mixin private Output output;
     @Mixin private ConsistencyOptions reading;
-    @Mixin private Placeholders placeholders;
+    @Mixin private PlaceholderOptions placeholders;
     @Mixin private CapacityOption consumption;
 
     @Option(

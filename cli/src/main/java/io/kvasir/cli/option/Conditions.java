@@ -54,7 +54,7 @@ public final class Conditions {
     }
 
     public <T extends WriteRequest<T>> T apply(
-            T request, KeySchema schema, Placeholders placeholders) {
+            T request, KeySchema schema, PlaceholderOptions placeholders) {
         T write = request;
         String key = schema.partitionKey().name();
         if (ifNotExists) {

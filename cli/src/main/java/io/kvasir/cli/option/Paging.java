@@ -45,7 +45,7 @@ public final class Paging {
     @Option(names = "--count", description = "Print only the number of items.")
     private boolean count;
 
-    public <T extends PageRequest<T>> T apply(T request, Placeholders placeholders) {
+    public <T extends PageRequest<T>> T apply(T request, PlaceholderOptions placeholders) {
         T page = request;
         if (limit > 0) {
             page = page.limit(limit);

@@ -18,8 +18,8 @@ import io.kvasir.routing.control.TableCatalog;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.KeyWrite;
+import io.kvasir.routing.execute.KeyWriteOutcome;
 import io.kvasir.routing.execute.ReadOutcome;
-import io.kvasir.routing.execute.WriteOutcome;
 import io.kvasir.routing.prepare.Preparation;
 import io.kvasir.routing.request.BatchGet;
 import io.kvasir.routing.request.BatchGet.KeysOfTable;
@@ -204,7 +204,7 @@ final class Batches {
         return execution.write(writes, deadline).thenApply(outcomes -> gathered(request, outcomes));
     }
 
-    private static BatchWriteReply gathered(BatchWrite request, List<WriteOutcome> outcomes) {
+    private static BatchWriteReply gathered(BatchWrite request, List<KeyWriteOutcome> outcomes) {
         List<BatchWriteReply.Unprocessed> unprocessed = new ArrayList<>();
         SequencedMap<TableName, TableUnits> capacity = new LinkedHashMap<>();
         List<OptionalLong> collections = new ArrayList<>(outcomes.size());
@@ -213,7 +213,7 @@ final class Batches {
         for (int i = 0; i < outcomes.size(); i++) {
             BatchWrite.Entry entry = request.entries().get(i);
             switch (outcomes.get(i)) {
-                case WriteOutcome.Done done -> {
+                case KeyWriteOutcome.Done done -> {
                     WriteResult result = done.result();
                     TableUnits cost = RoutedDataPlane.units(result);
                     units += cost.total();
@@ -221,7 +221,7 @@ final class Batches {
                     collections.add(RoutedDataPlane.collectionBytes(result));
                     session = session.merge(done.session());
                 }
-                case WriteOutcome.Failed failed -> {
+                case KeyWriteOutcome.Failed failed -> {
                     unprocessed.add(new BatchWriteReply.Unprocessed(i, entry, failed.failure()));
                     collections.add(OptionalLong.empty());
                 }

@@ -4,7 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.MethodDescriptor;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.tls.TlsMaterial;
-import io.kvasir.routing.control.ControlPlane;
+import io.kvasir.routing.control.ControlPlaneClient;
 import io.kvasir.routing.node.Network;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 public final class ControlPlaneCalls implements AutoCloseable {
     private final Network network;
     private final ScheduledExecutorService timer;
-    private final ControlPlane controlPlane;
+    private final ControlPlaneClient controlPlane;
 
     /// Connects in plain text.
     public ControlPlaneCalls(List<String> addresses) {
@@ -30,7 +30,7 @@ public final class ControlPlaneCalls implements AutoCloseable {
         this.network = network;
         timer = network.timer();
         controlPlane =
-                new ControlPlane(
+                new ControlPlaneClient(
                         addresses,
                         network::connect,
                         RoutingConfig.BACKOFF_DEFAULT,

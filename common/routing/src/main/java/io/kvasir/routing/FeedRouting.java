@@ -1,6 +1,6 @@
 package io.kvasir.routing;
 
-import io.kvasir.routing.control.ControlPlane;
+import io.kvasir.routing.control.ControlPlaneClient;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.index.FeedCalls;
@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 public final class FeedRouting implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final StorageNodes nodes;
-    private final ControlPlane controlPlane;
+    private final ControlPlaneClient controlPlane;
     private final MapWatcher watcher;
     private final FeedCalls calls;
 
@@ -26,7 +26,7 @@ public final class FeedRouting implements AutoCloseable {
         nodes = new StorageNodes(network, network::nanoTime);
         MapCache cache = new MapCache(RoutingEvents.NONE);
         controlPlane =
-                new ControlPlane(
+                new ControlPlaneClient(
                         config.controlPlanes(), network::connect, config.backoff(), timer, random);
         watcher = new MapWatcher(controlPlane::all, cache, config.backoff(), timer, random);
         calls =

@@ -22,8 +22,8 @@ import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.routing.control.TableCatalog;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.KeyWrite;
+import io.kvasir.routing.execute.KeyWriteOutcome;
 import io.kvasir.routing.execute.ReadOutcome;
-import io.kvasir.routing.execute.WriteOutcome;
 import io.kvasir.routing.execute.index.BarrierRounds;
 import io.kvasir.routing.execute.index.IndexBarrier;
 import io.kvasir.routing.execute.page.RangePage;
@@ -254,10 +254,10 @@ final class RoutedDataPlane implements DataPlane {
         };
     }
 
-    private static WriteReply reply(WriteOutcome outcome) {
+    private static WriteReply reply(KeyWriteOutcome outcome) {
         return switch (outcome) {
-            case WriteOutcome.Failed failed -> throw failed.failure().toException();
-            case WriteOutcome.Done done -> {
+            case KeyWriteOutcome.Failed failed -> throw failed.failure().toException();
+            case KeyWriteOutcome.Done done -> {
                 WriteResult result = done.result();
                 TableUnits units = units(result);
                 yield new WriteReply(

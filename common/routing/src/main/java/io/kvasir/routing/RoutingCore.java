@@ -7,7 +7,7 @@ import io.kvasir.proto.ExpressionCache;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.routing.bulk.BulkStorage;
-import io.kvasir.routing.control.ControlPlane;
+import io.kvasir.routing.control.ControlPlaneClient;
 import io.kvasir.routing.control.TableCatalog;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.execute.Execution;
@@ -53,7 +53,7 @@ public final class RoutingCore implements AutoCloseable {
     private final Transactions transactions;
     private final MapCache cache;
     private final StorageNodes nodes;
-    private final ControlPlane controlPlane;
+    private final ControlPlaneClient controlPlane;
     private final MapWatcher watcher;
     private final DataPlane data;
     private final DataPlane dataWithExpired;
@@ -69,7 +69,7 @@ public final class RoutingCore implements AutoCloseable {
         this.cache = new MapCache(events);
         this.nodes = new StorageNodes(network, network::nanoTime);
         this.controlPlane =
-                new ControlPlane(
+                new ControlPlaneClient(
                         config.controlPlanes(), network::connect, config.backoff(), timer, random);
         controlPlane.restrictTo(cache);
         this.watcher = new MapWatcher(controlPlane::all, cache, config.backoff(), timer, random);
@@ -171,7 +171,7 @@ public final class RoutingCore implements AutoCloseable {
         return tables;
     }
 
-    public ControlPlane controlPlane() {
+    public ControlPlaneClient controlPlane() {
         return controlPlane;
     }
 

@@ -116,7 +116,7 @@ public final class ControlPlane implements AutoCloseable {
     private static Parts open(ControlPlaneConfig config, Closing closing) throws IOException {
         ReplicaId self =
                 new ReplicaId(
-                        new NodeId(config.id()), Identity.of(config.data(), new SecureRandom()));
+                        new NodeId(config.id()), StorageIdentity.of(config.data(), new SecureRandom()));
         PrometheusMeterRegistry meters = Metrics.registry("control-plane", config.id());
         ServerTls tls =
                 closing.add(ServerTls.start(config.tls(), Role.MEMBER, config.host(), meters));
@@ -217,8 +217,8 @@ public final class ControlPlane implements AutoCloseable {
         Console console = console(parts, reconciler, closing);
         PeersService peersService = peersService(parts, console);
         Consumer<Roster> polled = roster -> publish(parts, roster);
-        Membership membership =
-                new Membership(parts.log(), parts.client(), peersService, parts.cluster(), polled);
+        VoterChanges membership =
+                new VoterChanges(parts.log(), parts.client(), peersService, parts.cluster(), polled);
         List<BindableService> services = services(parts, core, peersService, membership);
         RpcServer rpc =
                 closing.add(
@@ -324,7 +324,7 @@ public final class ControlPlane implements AutoCloseable {
     }
 
     private static List<BindableService> services(
-            Parts parts, ControlCore core, PeersService peersService, Membership membership) {
+            Parts parts, ControlCore core, PeersService peersService, VoterChanges membership) {
         List<BindableService> services =
                 new ArrayList<>(
                         core.services(

@@ -8,7 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
 import io.kvasir.control.console.ApiResponse;
-import io.kvasir.control.log.SnapshotSource;
+import io.kvasir.control.log.StateSource;
 import io.kvasir.model.Bytes;
 import io.kvasir.proto.internal.v1.ControlPeersGrpc;
 import io.kvasir.proto.internal.v1.IdentifyRequest;
@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /// A gRPC client for the other control planes.
-final class PeerClient implements SnapshotSource, AutoCloseable {
+final class PeerClient implements StateSource, AutoCloseable {
     private static final long IDENTIFY_MILLIS_MAX = 1_000;
     private static final long PULL_MILLIS_MAX = 60_000;
     private static final long CONSOLE_MILLIS_MAX = 10_000;

@@ -5,8 +5,8 @@ import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.SlowNodes.Outlier;
-import io.kvasir.control.operation.History;
-import io.kvasir.control.operation.Operation;
+import io.kvasir.control.operation.ClusterOperation;
+import io.kvasir.control.operation.OperationHistory;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.placement.plan.Rejection;
@@ -29,7 +29,7 @@ record ClusterDocument(
         ClusterSnapshot snapshot,
         TablesDocument tables,
         HealthReport report,
-        History operations,
+        OperationHistory operations,
         Plan plan,
         Duration planning,
         Members members) {
@@ -163,7 +163,7 @@ record ClusterDocument(
                 .toList();
     }
 
-    private Json json(Operation each) {
+    private Json json(ClusterOperation each) {
         return Json.object()
                 .put("kind", each.kind().name().toLowerCase(Locale.ROOT))
                 .put("subject", each.subject())

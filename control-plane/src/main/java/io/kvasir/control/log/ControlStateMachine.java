@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /// lock and a flush can write it while entries keep being applied.
 public final class ControlStateMachine implements StateMachine, AutoCloseable {
     private final SnapshotStore file;
-    private final SnapshotSource source;
+    private final StateSource source;
     private final Executor writer;
     private volatile Runnable onChange = () -> {};
     private volatile Consumer<Leadership> onLeadership = leadership -> {};
@@ -30,7 +30,7 @@ public final class ControlStateMachine implements StateMachine, AutoCloseable {
     private volatile LogPosition durable;
 
     /// @param writer writes the snapshots one at a time; closed with the state machine
-    public ControlStateMachine(SnapshotStore file, SnapshotSource source, Executor writer)
+    public ControlStateMachine(SnapshotStore file, StateSource source, Executor writer)
             throws IOException {
         Applied start = file.read();
         this.writer = writer;
@@ -43,7 +43,7 @@ public final class ControlStateMachine implements StateMachine, AutoCloseable {
     /// Opens the state machine from the snapshot in `directory`, if there is one.
     ///
     /// @throws CorruptSnapshotException if the snapshot is corrupt
-    public static ControlStateMachine open(Path directory, SnapshotSource source)
+    public static ControlStateMachine open(Path directory, StateSource source)
             throws IOException {
         return new ControlStateMachine(
                 new SnapshotFile(directory),
@@ -67,7 +67,7 @@ public final class ControlStateMachine implements StateMachine, AutoCloseable {
         return applied.state();
     }
 
-    /// The state as a checksummed snapshot, which other members fetch through `SnapshotSource`.
+    /// The state as a checksummed snapshot, which other members fetch through `StateSource`.
     public byte[] copy() {
         return SnapshotFile.encode(applied);
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class BackfillProgress {
     private BackfillProgress() {}
 
-    static List<Operation> operations(ClusterSnapshot snapshot, Table table, Instant now) {
+    static List<ClusterOperation> operations(ClusterSnapshot snapshot, Table table, Instant now) {
         return table.indexes().stream()
                 .filter(index ->
                         index.state() == Index.State.CREATING
@@ -22,11 +22,11 @@ final class BackfillProgress {
                 .toList();
     }
 
-    private static Operation operation(
+    private static ClusterOperation operation(
             ClusterSnapshot snapshot, Table table, Index index, Instant now) {
         long total = snapshot.size(table.keyspace()).map(TableSize::bytes).orElse(0L);
-        return new Operation(
-                Operation.Kind.BACKFILL,
+        return new ClusterOperation(
+                ClusterOperation.Kind.BACKFILL,
                 table.name().value(),
                 "gets the index " + index.name(),
                 "backfilling existing items",

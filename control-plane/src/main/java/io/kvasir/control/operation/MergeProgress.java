@@ -4,7 +4,7 @@ import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.Seal;
-import io.kvasir.control.operation.Operation.Kind;
+import io.kvasir.control.operation.ClusterOperation.Kind;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;
@@ -16,14 +16,14 @@ import java.util.TreeSet;
 final class MergeProgress {
     private MergeProgress() {}
 
-    static Operation operation(ClusterSnapshot snapshot, MergeEntry merge) {
+    static ClusterOperation operation(ClusterSnapshot snapshot, MergeEntry merge) {
         long merged =
                 snapshot.group(merge.left())
                         .flatMap(group -> snapshot.observed().replica(group.leader(), merge.left()))
                         .map(ReplicaReport::load)
                         .map(ReplicaLoad::copiedBytes)
                         .orElse(0L);
-        return new Operation(
+        return new ClusterOperation(
                 Kind.MERGE,
                 merge.left().toString(),
                 "absorbs " + merge.right(),
@@ -61,7 +61,7 @@ final class MergeProgress {
                     + merge.right()
                     + ", which still serves requests";
         }
-        if (!Operations.isSame(left.get().members(), entry.get().replicas())) {
+        if (!ClusterOperations.isSame(left.get().members(), entry.get().replicas())) {
             return "waiting for its membership change";
         }
         TreeSet<ReplicaId> behind = new TreeSet<>(entry.get().replicas());

@@ -1,9 +1,9 @@
 package io.kvasir.control.placement;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Command.NewPartition;
@@ -72,7 +72,7 @@ final class InitialPlacement {
             return;
         }
         draft.add(
-                new Action(
+                new PlannedCommand(
                         new Command.CreatePartitions(partitions, overview.snapshot().now()),
                         nodes.size() + " nodes are alive and there is no partition yet"));
     }

@@ -41,7 +41,7 @@ public record Assignment(
         List<KeyspaceId> dropped,
         List<TableEntry> rules,
         Optional<SplitEntry> split,
-        Optional<MergeCommand> merge,
+        Optional<MergeAssignment> merge,
         Optional<Seal> unseal,
         boolean released) {
     public Assignment {
@@ -93,7 +93,7 @@ public record Assignment(
                             snapshot.state().split(entry.id()),
                             snapshot.state()
                                     .merge(entry.id())
-                                    .flatMap(merge -> MergeCommand.of(snapshot, merge)),
+                                    .flatMap(merge -> MergeAssignment.of(snapshot, merge)),
                             unseal(snapshot, entry),
                             released.contains(entry.id())));
         }

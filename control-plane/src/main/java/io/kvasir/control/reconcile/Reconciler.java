@@ -3,13 +3,13 @@ package io.kvasir.control.reconcile;
 import io.kvasir.control.health.SlowNodes.Outlier;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.log.CommandResult;
-import io.kvasir.control.operation.History;
-import io.kvasir.control.operation.Operations;
+import io.kvasir.control.operation.ClusterOperations;
+import io.kvasir.control.operation.OperationHistory;
 import io.kvasir.control.placement.Planner;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Reply;
 import io.kvasir.model.cluster.ClusterId;
@@ -48,7 +48,7 @@ public final class Reconciler implements AutoCloseable {
     private final Timers timers;
     private final Runnable stop;
     private volatile Plan lastPlan = Plan.EMPTY;
-    private volatile History operations = History.EMPTY;
+    private volatile OperationHistory operations = OperationHistory.EMPTY;
     private volatile Duration planning = Duration.ZERO;
     private long judgedNanos;
 
@@ -121,13 +121,13 @@ public final class Reconciler implements AutoCloseable {
 
     /// The running operations, and those that have ended under this leader. They reflect every
     /// committed command, also one that no round has seen yet.
-    public History operations() {
+    public OperationHistory operations() {
         return operationsIn(cluster.snapshot());
     }
 
-    private History operationsIn(ClusterSnapshot snapshot) {
+    private OperationHistory operationsIn(ClusterSnapshot snapshot) {
         return operations.observed(
-                Operations.of(snapshot, clock.instant()),
+                ClusterOperations.of(snapshot, clock.instant()),
                 clock.instant(),
                 id -> snapshot.state().partition(id).isPresent());
     }
@@ -178,7 +178,7 @@ public final class Reconciler implements AutoCloseable {
         }
         Plan plan = Planner.plan(snapshot, limits, random);
         planning = Duration.ofNanos(cluster.nowNanos() - begun);
-        for (Action action : plan.actions()) {
+        for (PlannedCommand action : plan.actions()) {
             LOG.info("{}: {}", action.command().getClass().getSimpleName(), action.reason());
             LOG.debug("{}", action.command());
             results.add(commands.submit(action.command()));

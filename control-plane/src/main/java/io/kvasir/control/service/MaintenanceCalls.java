@@ -3,7 +3,7 @@ package io.kvasir.control.service;
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.log.CommandLog;
-import io.kvasir.control.operation.Operation;
+import io.kvasir.control.operation.ClusterOperation;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.Command;
@@ -30,7 +30,7 @@ record MaintenanceCalls(LiveCluster cluster, LeaderGate gate, CommandLog command
 
     /// @param millis 0 only reports
     /// @return an operation that has ended if the node is safe to stop
-    synchronized Operation start(NodeId node, long millis) throws InterruptedException {
+    synchronized ClusterOperation start(NodeId node, long millis) throws InterruptedException {
         if (millis < 0 || millis > DURATION_MAX.toMillis()) {
             throw new InvalidArgumentException(
                     "the maintenance is "
@@ -58,12 +58,12 @@ record MaintenanceCalls(LiveCluster cluster, LeaderGate gate, CommandLog command
         return progress(cluster.snapshot(), node);
     }
 
-    synchronized Operation end(NodeId node) throws InterruptedException {
+    synchronized ClusterOperation end(NodeId node) throws InterruptedException {
         Calls.run(commands, gate, new Command.SetMaintenance(node, Instant.EPOCH));
         return operation(node, "leads again", "ended", true);
     }
 
-    private Operation progress(ClusterSnapshot snapshot, NodeId node) {
+    private ClusterOperation progress(ClusterSnapshot snapshot, NodeId node) {
         Instant end =
                 snapshot.maintenanceEnd(node)
                         .orElseThrow(() ->
@@ -124,10 +124,10 @@ record MaintenanceCalls(LiveCluster cluster, LeaderGate gate, CommandLog command
                 .filter(_ -> !endangered.isEmpty());
     }
 
-    private Operation operation(NodeId node, String goal, String step, boolean ended) {
+    private ClusterOperation operation(NodeId node, String goal, String step, boolean ended) {
         Instant now = cluster.snapshot().now();
-        return new Operation(
-                Operation.Kind.MAINTENANCE,
+        return new ClusterOperation(
+                ClusterOperation.Kind.MAINTENANCE,
                 node.value(),
                 goal,
                 step,

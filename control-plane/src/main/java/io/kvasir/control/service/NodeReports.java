@@ -10,7 +10,7 @@ import io.kvasir.control.health.Seal;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.Assignment;
 import io.kvasir.control.reconcile.ClusterTime;
-import io.kvasir.control.reconcile.MergeCommand;
+import io.kvasir.control.reconcile.MergeAssignment;
 import io.kvasir.control.recovery.QuorumRecovery;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StateCodec;
@@ -240,7 +240,7 @@ final class NodeReports {
         return wire.build();
     }
 
-    private static io.kvasir.proto.internal.v1.MergeOrder toWire(MergeCommand command) {
+    private static io.kvasir.proto.internal.v1.MergeOrder toWire(MergeAssignment command) {
         return io.kvasir.proto.internal.v1.MergeOrder.newBuilder()
                 .setEpoch(command.entry().leftEpoch().value())
                 .setRight(ClusterCodec.toWire(command.right()))

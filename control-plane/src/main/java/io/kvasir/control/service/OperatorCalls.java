@@ -3,8 +3,8 @@ package io.kvasir.control.service;
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.log.CommandLog;
-import io.kvasir.control.operation.Operation;
-import io.kvasir.control.operation.Operations;
+import io.kvasir.control.operation.ClusterOperation;
+import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.placement.balance.LeaderBalance;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
@@ -100,7 +100,7 @@ public final class OperatorCalls {
                                 "requested by an operator",
                                 clock.instant()));
         if (reply instanceof Reply.OfSplit(SplitEntry split)) {
-            return response(Operations.of(cluster.snapshot(), split));
+            return response(ClusterOperations.of(cluster.snapshot(), split));
         }
         throw new IllegalStateException("unexpected reply to a split: " + reply);
     }
@@ -132,7 +132,7 @@ public final class OperatorCalls {
                                 "requested by an operator",
                                 clock.instant()));
         if (reply instanceof Reply.OfMerge(MergeEntry merge)) {
-            return response(Operations.of(cluster.snapshot(), merge));
+            return response(ClusterOperations.of(cluster.snapshot(), merge));
         }
         throw new IllegalStateException("unexpected reply to a merge: " + reply);
     }
@@ -181,7 +181,7 @@ public final class OperatorCalls {
                 new Command.ChangeReplicas(entry.id(), entry.replicas(), replicas, preferred));
         return response(
                 operation(
-                        Operation.Kind.MOVE,
+                        ClusterOperation.Kind.MOVE,
                         entry.id().toString(),
                         "replicas on " + replicas.stream().map(ReplicaId::node).toList(),
                         to.id() + " is receiving a snapshot"));
@@ -253,7 +253,7 @@ public final class OperatorCalls {
         }
         return response(
                 operation(
-                        Operation.Kind.LEADER,
+                        ClusterOperation.Kind.LEADER,
                         partition.toString(),
                         "node " + to + " leads",
                         step));
@@ -294,16 +294,16 @@ public final class OperatorCalls {
                     case DRAIN -> {
                         Calls.run(commands, gate, new Command.MarkNode(node, true));
                         yield operation(
-                                Operation.Kind.DRAIN, name, "holds nothing", drainStatus(node));
+                                ClusterOperation.Kind.DRAIN, name, "holds nothing", drainStatus(node));
                     }
                     case UNDRAIN -> {
                         Calls.run(commands, gate, new Command.MarkNode(node, false));
                         yield operation(
-                                Operation.Kind.UNDRAIN, name, "receives replicas again", "ordered");
+                                ClusterOperation.Kind.UNDRAIN, name, "receives replicas again", "ordered");
                     }
                     case REMOVE -> {
                         Calls.run(commands, gate, removal(node));
-                        yield operation(Operation.Kind.REMOVE, name, "is removed", "done");
+                        yield operation(ClusterOperation.Kind.REMOVE, name, "is removed", "done");
                     }
                     case START_MAINTENANCE -> maintenance.start(node, request.getMaintenanceMs());
                     case END_MAINTENANCE -> maintenance.end(node);
@@ -409,15 +409,15 @@ public final class OperatorCalls {
         return node;
     }
 
-    private Operation operation(Operation.Kind kind, String subject, String goal, String step) {
-        return new Operation(kind, subject, goal, step, clock.instant(), Optional.empty(), 0, 0);
+    private ClusterOperation operation(ClusterOperation.Kind kind, String subject, String goal, String step) {
+        return new ClusterOperation(kind, subject, goal, step, clock.instant(), Optional.empty(), 0, 0);
     }
 
-    private OperationResponse response(Operation operation) {
+    private OperationResponse response(ClusterOperation operation) {
         return OperationResponse.newBuilder().setOperation(toWire(operation)).build();
     }
 
-    private io.kvasir.proto.v1.Operation toWire(Operation operation) {
+    private io.kvasir.proto.v1.Operation toWire(ClusterOperation operation) {
         return io.kvasir.proto.v1.Operation.newBuilder()
                 .setKind(io.kvasir.proto.v1.Operation.Kind.valueOf(operation.kind().name()))
                 .setSubject(operation.subject())

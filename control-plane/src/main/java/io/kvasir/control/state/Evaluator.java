@@ -57,10 +57,10 @@ public final class Evaluator {
             case Command.PreferLeader prefer -> preferLeader(state, prefer);
             case Command.SplitPartition split -> SplitChanges.order(state, split);
             case Command.FinishSplit finish -> SplitChanges.finish(state, finish);
-            case Command.MergePartitions merge -> Merges.order(state, merge);
-            case Command.FinishMerge finish -> Merges.finish(state, finish);
-            case Command.AbandonMerge abandon -> Merges.abandon(state, abandon);
-            case Command.ConfirmEpoch confirm -> Merges.confirmEpoch(state, confirm);
+            case Command.MergePartitions merge -> MergeChanges.order(state, merge);
+            case Command.FinishMerge finish -> MergeChanges.finish(state, finish);
+            case Command.AbandonMerge abandon -> MergeChanges.abandon(state, abandon);
+            case Command.ConfirmEpoch confirm -> MergeChanges.confirmEpoch(state, confirm);
             case Command.MarkNode mark -> NodeChanges.mark(state, mark);
             case Command.RemoveNode remove -> NodeChanges.remove(state, remove);
             case Command.RaiseLevel raise -> raiseLevel(state, raise);

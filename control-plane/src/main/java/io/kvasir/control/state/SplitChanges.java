@@ -57,10 +57,10 @@ final class SplitChanges {
             ClusterState state, PartitionEntry entry, Optional<Bytes> at) {
         if (entry.isForming()) {
             return Optional.of(
-                    Merges.retryable("the group of " + entry.id() + " has not formed yet"));
+                    MergeChanges.retryable("the group of " + entry.id() + " has not formed yet"));
         }
         if (state.mergeOf(entry.id()).isPresent()) {
-            return Optional.of(Merges.retryable(entry.id() + " is being merged with a neighbour"));
+            return Optional.of(MergeChanges.retryable(entry.id() + " is being merged with a neighbour"));
         }
         if (state.partitions().size() >= PARTITIONS_MAX) {
             return Optional.of(

@@ -14,8 +14,8 @@ import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.ReplicaReports;
 import io.kvasir.control.health.RulesReport;
-import io.kvasir.control.operation.History;
-import io.kvasir.control.operation.Operation;
+import io.kvasir.control.operation.ClusterOperation;
+import io.kvasir.control.operation.OperationHistory;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.PlacementLimits;
@@ -107,9 +107,9 @@ class ConsoleJsonTest {
     }
 
     private static ClusterDocument cluster(ClusterSnapshot snapshot, TablesDocument tables) {
-        Operation running =
-                new Operation(
-                        Operation.Kind.MOVE,
+        ClusterOperation running =
+                new ClusterOperation(
+                        ClusterOperation.Kind.MOVE,
                         "p1",
                         "to c",
                         "copying",
@@ -117,9 +117,9 @@ class ConsoleJsonTest {
                         Optional.empty(),
                         1,
                         3);
-        Operation ended =
-                new Operation(
-                        Operation.Kind.SPLIT,
+        ClusterOperation ended =
+                new ClusterOperation(
+                        ClusterOperation.Kind.SPLIT,
                         "p2",
                         "in two",
                         "done",
@@ -131,7 +131,7 @@ class ConsoleJsonTest {
                 snapshot,
                 tables,
                 HealthReport.newBuilder().setVerdict(HealthReport.Verdict.DEGRADED).build(),
-                new History(new LinkedHashMap<>(Map.of(running.key(), running)), List.of(ended)),
+                new OperationHistory(new LinkedHashMap<>(Map.of(running.key(), running)), List.of(ended)),
                 PLAN,
                 Duration.ofNanos(1_500_000),
                 new ClusterDocument.Members("c1", Optional.empty(), List.of("c1", "c2")));

@@ -9,7 +9,7 @@ import io.kvasir.control.health.Observed;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.ReplicaReports;
-import io.kvasir.control.operation.Operations;
+import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.state.Command;
@@ -47,7 +47,7 @@ class ClusterHealthTest {
         require(observed(), Verdict.HEALTHY);
         cluster.silence(0);
         require(observed(), Verdict.DEGRADED, "node-down", "under-replicated");
-        assertThat(Operations.of(cluster.snapshot(), Instant.EPOCH)).isEmpty();
+        assertThat(ClusterOperations.of(cluster.snapshot(), Instant.EPOCH)).isEmpty();
         cluster.submit(cluster.plan(64));
         require(observed(), Verdict.DEGRADED, "node-down");
         cluster.submit(new Command.MarkNode(cluster.node(0), true));

@@ -8,12 +8,12 @@ import io.kvasir.control.health.Observed;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.ReplicaReports;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.EntryStamp;
@@ -278,7 +278,7 @@ class ElasticSimulationTest {
                 requireRest(after);
                 return;
             }
-            for (Action action : plan.actions()) {
+            for (PlannedCommand action : plan.actions()) {
                 if (action.command() instanceof Command.ChangeReplicas change) {
                     requireSound(change);
                 }

@@ -8,12 +8,12 @@ import io.kvasir.control.health.Observed;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.ReplicaReports;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Evaluator;
@@ -144,7 +144,7 @@ final class GrowingData {
     private Plan step() {
         nowNanos += ROUND.toNanos();
         Plan plan = Planner.plan(snapshot(), limits, random);
-        plan.actions().stream().map(Action::command).forEach(this::submit);
+        plan.actions().stream().map(PlannedCommand::command).forEach(this::submit);
         for (PartitionEntry entry : List.copyOf(state.partitions().values())) {
             if (entry.isForming()) {
                 submit(new Command.ConfirmFormed(entry.id()));

@@ -3,9 +3,9 @@ package io.kvasir.control.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.placement.balance.LeaderBalance;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
@@ -168,7 +168,7 @@ class LeaderBalanceTest {
         return led.size() < most ? List.of(-1) : List.copyOf(led);
     }
 
-    private static NodeId preferred(Action action) {
+    private static NodeId preferred(PlannedCommand action) {
         return ((Command.PreferLeader) action.command()).node();
     }
 }

@@ -7,11 +7,11 @@ import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.Observed;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.PlacementLimits;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.EntryStamp;
@@ -206,7 +206,7 @@ class MergingPlanTest {
 
     private List<String> merged() {
         return actions().stream()
-                .map(Action::command)
+                .map(PlannedCommand::command)
                 .filter(Command.MergePartitions.class::isInstance)
                 .map(Command.MergePartitions.class::cast)
                 .map(each -> each.left() + "+" + each.right())
@@ -215,14 +215,14 @@ class MergingPlanTest {
 
     private List<PartitionId> givenUp() {
         return actions().stream()
-                .map(Action::command)
+                .map(PlannedCommand::command)
                 .filter(Command.AbandonMerge.class::isInstance)
                 .map(Command.AbandonMerge.class::cast)
                 .map(Command.AbandonMerge::left)
                 .toList();
     }
 
-    private List<Action> actions() {
+    private List<PlannedCommand> actions() {
         return Planner.plan(snapshot(), limits(10L << 30), new Random(1)).actions();
     }
 

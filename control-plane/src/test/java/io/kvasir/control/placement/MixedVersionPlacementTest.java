@@ -2,7 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.placement.plan.Action;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
 import io.kvasir.model.cluster.Level;
 import java.util.List;
@@ -41,7 +41,7 @@ class MixedVersionPlacementTest {
 
     private List<Command> moves() {
         return cluster.plan(64).actions().stream()
-                .map(Action::command)
+                .map(PlannedCommand::command)
                 .filter(Command.ChangeReplicas.class::isInstance)
                 .toList();
     }

@@ -3,13 +3,13 @@ package io.kvasir.control.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
@@ -72,7 +72,7 @@ class PlannerScaleTest {
             Plan repair = planned(cluster);
             assertThat(repair.actions()).hasSize(NODES);
             requireSound(cluster, repair, "");
-            for (Action action : repair.actions()) {
+            for (PlannedCommand action : repair.actions()) {
                 Command.ChangeReplicas change = (Command.ChangeReplicas) action.command();
                 assertThat(left.put(change.partition(), gone(change)))
                         .as("%s moved twice", change.partition())
@@ -142,7 +142,7 @@ class PlannerScaleTest {
     /// Checks for three replicas in three zones on live nodes, with no node over its limit.
     private static void requireSound(LargeCluster cluster, Plan plan, String receivingZone) {
         Map<NodeId, Integer> received = new TreeMap<>();
-        for (Action action : plan.actions()) {
+        for (PlannedCommand action : plan.actions()) {
             Command.ChangeReplicas change = (Command.ChangeReplicas) action.command();
             Set<String> zones = new HashSet<>();
             change.to().forEach(each -> zones.add(cluster.zone(each.node())));

@@ -8,10 +8,10 @@ import io.kvasir.control.health.Observed;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.ReplicaReports;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Evaluation;
@@ -121,7 +121,7 @@ final class SimulatedNodes {
 
     Plan plan(PlacementLimits limits, RandomGenerator random) {
         Plan plan = Planner.plan(snapshot(), limits, random);
-        for (Action action : plan.actions()) {
+        for (PlannedCommand action : plan.actions()) {
             submit(action.command());
         }
         return plan;

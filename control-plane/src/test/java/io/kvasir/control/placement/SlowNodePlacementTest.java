@@ -2,7 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.operation.Operations;
+import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.state.PartitionEntry;
@@ -31,7 +31,7 @@ class SlowNodePlacementTest {
                         cluster.snapshot()
                                 .wantedLeader(cluster.state().partitions().lastEntry().getValue()))
                 .isEmpty();
-        assertThat(Operations.of(cluster.snapshot(), Instant.EPOCH)).isEmpty();
+        assertThat(ClusterOperations.of(cluster.snapshot(), Instant.EPOCH)).isEmpty();
         cluster.submit(cluster.plan(64));
         assertThat(cluster.leaders().getFirst()).isEqualTo(3);
     }

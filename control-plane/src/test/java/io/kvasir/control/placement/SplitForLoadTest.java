@@ -3,12 +3,12 @@ package io.kvasir.control.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.placement.plan.Rejection;
 import io.kvasir.control.placement.plan.Saturation;
 import java.time.Duration;
@@ -77,7 +77,7 @@ class SplitForLoadTest {
 
         setCpuLoads(1, 0.8, 0.2);
         assertThat(plan(NEVER, 1e5).actions())
-                .extracting(Action::reason)
+                .extracting(PlannedCommand::reason)
                 .hasSize(2)
                 .allMatch(reason -> reason.startsWith("a node is saturated"));
 

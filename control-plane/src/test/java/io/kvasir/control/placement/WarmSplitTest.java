@@ -2,12 +2,12 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.placement.split.MergePlanner;
 import io.kvasir.control.placement.split.SplitPlanner;
 import io.kvasir.control.state.Command;
@@ -105,7 +105,7 @@ class WarmSplitTest {
         MergePlanner.plan(
                 Overview.of(cluster.snapshot()), new PlacementLimits(3, 3, 0, 64, LIMITS), draft);
         return draft.finish().actions().stream()
-                .map(Action::command)
+                .map(PlannedCommand::command)
                 .map(command -> ((Command.MergePartitions) command).right())
                 .map(id -> cluster.state().partition(id).orElseThrow().range().start())
                 .toList();

@@ -2,9 +2,9 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.NodeId;
@@ -72,7 +72,7 @@ class ZoneSpreadTest {
         return leaders;
     }
 
-    private static String added(Action action) {
+    private static String added(PlannedCommand action) {
         Command.ChangeReplicas change = (Command.ChangeReplicas) action.command();
         return change.to().stream()
                 .filter(each -> !change.from().contains(each))

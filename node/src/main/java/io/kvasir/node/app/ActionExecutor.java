@@ -7,7 +7,7 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.assignment.Action;
 import io.kvasir.node.assignment.Desired;
 import io.kvasir.node.assignment.MergeCommand;
-import io.kvasir.node.assignment.Reconciler;
+import io.kvasir.node.assignment.ReplicaPlanner;
 import io.kvasir.node.assignment.SplitCommand;
 import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.TableRules;
@@ -40,7 +40,7 @@ public final class ActionExecutor {
     private static final int MADE_PER_ROUND_MAX = 16;
 
     private final Replicas replicas;
-    private final Reconciler reconciler;
+    private final ReplicaPlanner reconciler;
     private final LeadershipTransfers handOvers;
     private final Assignments assignments;
     private final PartitionWork work;
@@ -63,7 +63,7 @@ public final class ActionExecutor {
     /// @param finished triggers an immediate heartbeat when an action that the control plane awaits
     ///   has finished
     public ActionExecutor(
-            Reconciler reconciler,
+            ReplicaPlanner reconciler,
             LeadershipTransfers handOvers,
             Replicas replicas,
             Assignments assignments,

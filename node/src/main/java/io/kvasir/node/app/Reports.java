@@ -5,7 +5,7 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.assignment.ActualReplica;
-import io.kvasir.node.assignment.Reconciler;
+import io.kvasir.node.assignment.ReplicaPlanner;
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.Merging;
@@ -125,7 +125,7 @@ final class Reports {
             for (Member member : status.members()) {
                 ReplicaId id = member.replica();
                 report.addMembers(id.toString());
-                if (id.equals(self) || Reconciler.isCaughtUp(id, status)) {
+                if (id.equals(self) || ReplicaPlanner.isCaughtUp(id, status)) {
                     report.addCaughtUp(id.toString());
                 }
             }

@@ -5,7 +5,7 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
-import io.kvasir.node.assignment.Reconciler;
+import io.kvasir.node.assignment.ReplicaPlanner;
 import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.feed.RoutedIndexPartitions;
@@ -180,7 +180,7 @@ public final class StorageNode implements AutoCloseable {
                         MergeSteps.NONE,
                         MoveSteps.NONE,
                         false,
-                        Reconciler.FORGOTTEN,
+                        ReplicaPlanner.FORGOTTEN,
                         InstantSource.system(),
                         Duration.ZERO);
     }
@@ -374,7 +374,7 @@ public final class StorageNode implements AutoCloseable {
         // The next leader resumes an interrupted merge.
         Executor merging = threads.interruptible("merge-");
         return new ActionExecutor(
-                new Reconciler(self, hooks.forgotten()),
+                new ReplicaPlanner(self, hooks.forgotten()),
                 new LeadershipTransfers(
                         self, replicas, diskMonitor, hooks.moveSteps(), heartbeats::reportSoon),
                 replicas,

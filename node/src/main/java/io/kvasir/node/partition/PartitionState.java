@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 @RecordBuilder
 public record PartitionState(
         Descriptor descriptor,
-        Progress progress,
+        LogProgress progress,
         long locks,
         LastDeletes lastDeletes,
         KnownTables tables,
@@ -69,7 +69,7 @@ public record PartitionState(
     public static PartitionState initial(PartitionId partition, Epoch epoch, KeyRange range) {
         return new PartitionState(
                 new Descriptor(partition, epoch, range),
-                Progress.NONE,
+                LogProgress.NONE,
                 0,
                 LastDeletes.ofAll(0),
                 KnownTables.NONE,
@@ -131,7 +131,7 @@ public record PartitionState(
     /// Returns this state as seen by an entry that is assigned its own version.
     public PartitionState asOf(long version) {
         return withProgress(
-                new Progress(
+                new LogProgress(
                         progress.applied(),
                         progress.term(),
                         progress.number(),
@@ -150,7 +150,7 @@ public record PartitionState(
         boolean isKnown = manifest.bornAt() != 0;
         return new PartitionState(
                 new Descriptor(manifest.child(), Epoch.FIRST, manifest.range()),
-                new Progress(seed, 0, 0, isKnown ? manifest.bornAt() : hybridTime()),
+                new LogProgress(seed, 0, 0, isKnown ? manifest.bornAt() : hybridTime()),
                 manifest.locks(),
                 isKnown ? LastDeletes.ofAll(manifest.bornAt()) : lastDeletes,
                 tables.atSplit(manifest),
@@ -428,7 +428,7 @@ public record PartitionState(
         LogPosition position = new LogPosition(at.varint(), at.varint());
         return new PartitionState(
                 descriptor,
-                new Progress(position, at.varint(), at.varint(), at.varint()),
+                new LogProgress(position, at.varint(), at.varint(), at.varint()),
                 at.varint(),
                 LastDeletes.ofAll(at.varint()),
                 KnownTables.load(get, keys, descriptor.range().start()),

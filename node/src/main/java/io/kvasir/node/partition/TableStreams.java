@@ -8,7 +8,7 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.format.KeyRanges;
 import io.kvasir.node.partition.stream.ChangeRecord;
-import io.kvasir.node.partition.stream.Shard;
+import io.kvasir.node.partition.stream.ShardSpan;
 import io.kvasir.node.partition.stream.StreamRule;
 import io.kvasir.node.store.Mutation;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
     /// Counts the open shards in a partition's range.
     public int openShards(KeyRange owned) {
         return current()
-                .map(stream -> (int) stream.shardsOf(owned).stream().filter(Shard::isOpen).count())
+                .map(stream -> (int) stream.shardsOf(owned).stream().filter(ShardSpan::isOpen).count())
                 .orElse(0);
     }
 
@@ -113,15 +113,15 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
         if (keys != null) {
             uncovered.add(keys);
         }
-        for (Shard shard : rule.shards()) {
+        for (ShardSpan shard : rule.shards()) {
             if (shard.isOpen()) {
                 uncovered = without(uncovered, shard.range());
             }
         }
         StreamRule opened = rule;
         for (KeyRange range : uncovered) {
-            String id = Shard.id(nextName(opened, version), partition);
-            opened = with(opened, new Shard(id, Optional.empty(), range, version, 0));
+            String id = ShardSpan.id(nextName(opened, version), partition);
+            opened = with(opened, new ShardSpan(id, Optional.empty(), range, version, 0));
         }
         return opened;
     }
@@ -139,8 +139,8 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
         return left;
     }
 
-    private static StreamRule with(StreamRule rule, Shard shard) {
-        List<Shard> more = new ArrayList<>(rule.shards());
+    private static StreamRule with(StreamRule rule, ShardSpan shard) {
+        List<ShardSpan> more = new ArrayList<>(rule.shards());
         more.add(shard);
         return rule.with(more);
     }
@@ -168,23 +168,23 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
     }
 
     private static StreamRule cut(
-            StreamRule rule, Shard shard, PartitionState state, Bytes at, PartitionId child) {
+            StreamRule rule, ShardSpan shard, PartitionState state, Bytes at, PartitionId child) {
         long version = Math.max(1, state.hybridTime());
         long name = nextName(rule, version);
         Optional<String> parent = Optional.of(shard.id());
-        List<Shard> changed = new ArrayList<>();
+        List<ShardSpan> changed = new ArrayList<>();
         rule.shards()
                 .forEach(each -> changed.add(each.equals(shard) ? each.closedAt(version) : each));
         changed.add(
-                new Shard(
-                        Shard.id(name, state.partition()),
+                new ShardSpan(
+                        ShardSpan.id(name, state.partition()),
                         parent,
                         new KeyRange(shard.range().start(), at),
                         version,
                         0));
         changed.add(
-                new Shard(
-                        Shard.id(name, child),
+                new ShardSpan(
+                        ShardSpan.id(name, child),
                         parent,
                         new KeyRange(at, shard.range().end()),
                         version,
@@ -222,13 +222,13 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
 
     /// Returns only the shards of the partition's own range, because it may be stale about the
     /// others.
-    private static List<Shard> shards(TableStreams known, StreamRule rule, KeyRange owned) {
+    private static List<ShardSpan> shards(TableStreams known, StreamRule rule, KeyRange owned) {
         return known.stream(rule.number()).map(each -> each.shardsOf(owned)).orElse(List.of());
     }
 
-    private static List<Shard> joined(List<Shard> left, List<Shard> right) {
-        List<Shard> all = new ArrayList<>();
-        for (Shard shard : left) {
+    private static List<ShardSpan> joined(List<ShardSpan> left, List<ShardSpan> right) {
+        List<ShardSpan> all = new ArrayList<>();
+        for (ShardSpan shard : left) {
             all.add(
                     right.stream()
                             .filter(other -> other.id().equals(shard.id()) && !other.isOpen())
@@ -239,7 +239,7 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
                 .filter(shard -> left.stream().noneMatch(other -> other.id().equals(shard.id())))
                 .forEach(all::add);
         // A child's id sorts after its parent's.
-        all.sort(Comparator.comparing(Shard::id));
+        all.sort(Comparator.comparing(ShardSpan::id));
         return all;
     }
 

@@ -4,9 +4,9 @@ import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.table.SystemTableNames;
-import io.kvasir.node.assignment.Reconciler;
-import io.kvasir.node.partition.command.Command;
+import io.kvasir.node.assignment.ReplicaPlanner;
 import io.kvasir.node.partition.command.FeedStep;
+import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
@@ -52,7 +52,7 @@ public record DiskAdmission(String self, LocalDisk disk, IntFunction<String> tab
             DiskPressure its = follower.getValue().disk();
             if (its.isAtLeast(limit)
                     || (its == DiskPressure.LOW
-                            && !Reconciler.isCaughtUp(follower.getKey(), status))) {
+                            && !ReplicaPlanner.isCaughtUp(follower.getKey(), status))) {
                 full.add(follower.getKey().node().value());
             } else if (follower.getValue().silentNanos() < SILENT_NANOS_MAX) {
                 withSpace++;
@@ -82,7 +82,7 @@ public record DiskAdmission(String self, LocalDisk disk, IntFunction<String> tab
     }
 
     /// The pressure at which a command is rejected.
-    private DiskPressure limit(Command command) {
+    private DiskPressure limit(LeaderCommand command) {
         return switch (command) {
             case WriteCommand write ->
                     write.change() instanceof WriteCommand.Change.Delete

@@ -3,8 +3,8 @@ package io.kvasir.node.proposer;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
-import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.FeedStep;
+import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.proposer.Submission.Operation;
 import java.time.Duration;
@@ -51,7 +51,7 @@ public final class IndexBacklogs {
         return full.isEmpty();
     }
 
-    private Optional<Map.Entry<Integer, Backlog>> full(Command command) {
+    private Optional<Map.Entry<Integer, Backlog>> full(LeaderCommand command) {
         // Feed steps must pass, and so must steps that complete work already begun.
         if (!command.startsWork() || command instanceof FeedStep) {
             return Optional.empty();

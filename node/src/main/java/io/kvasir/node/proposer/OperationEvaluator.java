@@ -3,7 +3,7 @@ package io.kvasir.node.proposer;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.node.partition.PartitionState;
-import io.kvasir.node.partition.command.Command;
+import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.EvaluationContext;
@@ -29,7 +29,7 @@ final class OperationEvaluator {
     /// @param mayLock whether in-flight entries may lock items
     /// @param view the store as it will be once all earlier mutations are applied
     Commands.Result evaluate(
-            Command command,
+            LeaderCommand command,
             long version,
             PartitionState state,
             boolean mayLock,

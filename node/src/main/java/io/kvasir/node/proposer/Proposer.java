@@ -3,8 +3,8 @@ package io.kvasir.node.proposer;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.Level;
-import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.CommandOutcome;
+import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
@@ -108,29 +108,29 @@ public final class Proposer {
 
     /// @param deadlineNanos on the monotonic clock; operations not evaluated by then are dropped
     /// @return completes with one outcome per command, never exceptionally
-    public CompletableFuture<WriteReply> submit(List<WriteCommand> commands, long deadlineNanos) {
+    public CompletableFuture<WriteOutcomes> submit(List<WriteCommand> commands, long deadlineNanos) {
         return submit(commands, deadlineNanos, null);
     }
 
     /// @param wait null to reject writes to locked items at once
-    public CompletableFuture<WriteReply> submit(
+    public CompletableFuture<WriteOutcomes> submit(
             List<WriteCommand> commands, long deadlineNanos, @Nullable LockWait wait) {
         return submitted(commands, deadlineNanos, wait)
                 .thenApply(reply ->
-                        new WriteReply(
+                        new WriteOutcomes(
                                 reply.outcomes().stream().map(WriteOutcome.class::cast).toList(),
                                 reply.appliedIndex(),
                                 reply.replicationNanos()));
     }
 
     /// @return completes with the step's outcome, never exceptionally
-    public CompletableFuture<StepReply> submit(Command step, long deadlineNanos) {
+    public CompletableFuture<StepReply> submit(LeaderCommand step, long deadlineNanos) {
         return submit(step, deadlineNanos, null);
     }
 
     /// @param wait null to reject actions on locked items at once
     public CompletableFuture<StepReply> submit(
-            Command step, long deadlineNanos, @Nullable LockWait wait) {
+            LeaderCommand step, long deadlineNanos, @Nullable LockWait wait) {
         return submitted(List.of(step), deadlineNanos, wait)
                 .thenApply(reply ->
                         new StepReply(
@@ -148,7 +148,7 @@ public final class Proposer {
     }
 
     private CompletableFuture<Submission.Reply> submitted(
-            List<? extends Command> commands, long deadlineNanos, @Nullable LockWait wait) {
+            List<? extends LeaderCommand> commands, long deadlineNanos, @Nullable LockWait wait) {
         Submission submission = new Submission(commands, deadlineNanos, wait);
         if (!acceptsCommands()) {
             WriteOutcome failure =

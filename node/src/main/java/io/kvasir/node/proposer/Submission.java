@@ -2,9 +2,9 @@ package io.kvasir.node.proposer;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
-import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
+import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.queue.FairQueue;
@@ -33,7 +33,7 @@ final class Submission {
 
     /// One operation of a submission.
     static final class Operation {
-        final Command command;
+        final LeaderCommand command;
         final long deadlineNanos;
 
         /// The lane in the proposer's queue.
@@ -53,7 +53,7 @@ final class Submission {
         /// Whether later operations on its items must wait for it.
         boolean isPrefetching;
 
-        private Operation(Command command, long deadlineNanos, Submission owner, int slot) {
+        private Operation(LeaderCommand command, long deadlineNanos, Submission owner, int slot) {
             this.command = command;
             this.deadlineNanos = deadlineNanos;
             this.submission = owner;
@@ -65,7 +65,7 @@ final class Submission {
         /// Steps that complete a transaction share the protected lane, because they release locks.
         /// They may overtake the steps that began it, as they can on the network. A command on
         /// several tables waits in the lane of its first key.
-        private static int keyspace(Command command) {
+        private static int keyspace(LeaderCommand command) {
             if (command instanceof FeedStep step) {
                 return step.index().value();
             }
@@ -97,7 +97,7 @@ final class Submission {
         }
     }
 
-    Submission(List<? extends Command> commands, long deadlineNanos, @Nullable LockWait lockWait) {
+    Submission(List<? extends LeaderCommand> commands, long deadlineNanos, @Nullable LockWait lockWait) {
         this.lockWait = lockWait;
         outcomes = new CommandOutcome[commands.size()];
         waiting = commands.size();

@@ -3,7 +3,7 @@ package io.kvasir.node.scrub;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.ReplicaId;
-import io.kvasir.node.assignment.Reconciler;
+import io.kvasir.node.assignment.ReplicaPlanner;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.format.ByteReader;
 import io.kvasir.node.replica.Replica;
@@ -58,7 +58,7 @@ record LedScrub(Replica leader, ScrubRecord record, ScrubOrder order, long nowMs
 
     private boolean follows(Member member, ReplicaId self) {
         return member.replica().equals(self)
-                || Reconciler.isCaughtUp(member.replica(), leader.status());
+                || ReplicaPlanner.isCaughtUp(member.replica(), leader.status());
     }
 
     /// A scheduled scrub resumes at the slice where the last one failed.

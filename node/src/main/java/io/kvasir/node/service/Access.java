@@ -49,14 +49,14 @@ final class Access {
     }
 
     /// Capped at half the caller's remaining time, so that the caller can still retry elsewhere.
-    private long readyTimeoutNanos(Caller caller) {
+    private long readyTimeoutNanos(IncomingCall caller) {
         return Math.min(readyTimeoutNanos, caller.timeLeftNanos() / 2);
     }
 
     /// Returns the requested replica if its epoch matches and it overlaps every range. Waits for a
     /// replica that a split is creating, since a rejected caller would only retry later.
     CompletableFuture<Replica> replica(
-            PartitionRef requested, List<KeyRange> ranges, Caller caller) {
+            PartitionRef requested, List<KeyRange> ranges, IncomingCall caller) {
         cluster.unavailableReason(requested.getCluster())
                 .ifPresent(reason -> {
                     // Include no partition hints: they would end up in another cluster's partition
@@ -75,7 +75,7 @@ final class Access {
         Replica replica = replicas.get(new PartitionId(requested.getId()));
         if (replica == null) {
             throw new RejectedException(
-                    Failures.wrongPartition(
+                    StorageErrors.wrongPartition(
                             replicas,
                             first,
                             "this node does not hold partition " + requested.getId()));
@@ -83,7 +83,7 @@ final class Access {
         PartitionState state = replica.state();
         if (state.epoch().value() != requested.getEpoch() && !Safeguard.EPOCH_CHECK.isOff()) {
             throw new RejectedException(
-                    Failures.wrongPartition(
+                    StorageErrors.wrongPartition(
                             replicas,
                             replica,
                             first,
@@ -95,12 +95,12 @@ final class Access {
                                     + requested.getEpoch()));
         }
         if (state.isSealed()) {
-            throw new RejectedException(Failures.sealed(replicas, replica, first));
+            throw new RejectedException(StorageErrors.sealed(replicas, replica, first));
         }
         for (KeyRange range : ranges) {
             if (!state.range().overlaps(range)) {
                 throw new RejectedException(
-                        Failures.wrongPartition(
+                        StorageErrors.wrongPartition(
                                 replicas,
                                 replica,
                                 range,
@@ -122,7 +122,7 @@ final class Access {
     /// The error for a split between a request's admission and its evaluation.
     RejectedException moved(List<KeyRange> ranges) {
         return new RejectedException(
-                Failures.wrongPartition(
+                StorageErrors.wrongPartition(
                         replicas,
                         ranges.isEmpty() ? KeyRange.ALL : ranges.getFirst(),
                         "the partition was split; the request had no effect"));
@@ -134,19 +134,19 @@ final class Access {
 
     /// Like `replica`, but requires a healthy leader. Waits for an election in progress.
     CompletableFuture<Replica> leader(
-            PartitionRef requested, List<KeyRange> ranges, Caller caller) {
+            PartitionRef requested, List<KeyRange> ranges, IncomingCall caller) {
         return replica(requested, ranges, caller)
                 .thenCompose(replica ->
                         leads(replica, caller)
                                 .thenApply(leads -> {
                                     if (!leads) {
-                                        throw new RejectedException(Failures.notLeader(replica));
+                                        throw new RejectedException(StorageErrors.notLeader(replica));
                                     }
                                     return replica;
                                 }));
     }
 
-    private CompletableFuture<Boolean> leads(Replica replica, Caller caller) {
+    private CompletableFuture<Boolean> leads(Replica replica, IncomingCall caller) {
         return (replica.leadership().ready()
                         ? CompletableFuture.completedFuture(true)
                         : replica.leads(readyTimeoutNanos(caller)))
@@ -159,7 +159,7 @@ final class Access {
     record Admitted(Replica replica, long stalenessMs) {}
 
     /// Waits until the replica may serve the read.
-    CompletableFuture<Admitted> admit(ReadRequest request, List<KeyRange> ranges, Caller caller) {
+    CompletableFuture<Admitted> admit(ReadRequest request, List<KeyRange> ranges, IncomingCall caller) {
         return request.getConsistency() == Consistency.STRONG
                 ? leader(request.getPartition(), ranges, caller)
                         .thenCompose(Access::afterBarrier)
@@ -171,7 +171,7 @@ final class Access {
                                                 admitted(replica, stalenessMs, caller)));
     }
 
-    private static Admitted admitted(Replica replica, long stalenessMs, Caller caller) {
+    private static Admitted admitted(Replica replica, long stalenessMs, IncomingCall caller) {
         caller.times().admitted(caller.now());
         return new Admitted(replica, stalenessMs);
     }
@@ -184,14 +184,14 @@ final class Access {
                 : Trace.timed("raft.read_index", replica.log().readBarrier())
                         .thenApply(result -> {
                             if (result instanceof ReadIndexResult.Failed) {
-                                throw new RejectedException(Failures.notLeader(replica));
+                                throw new RejectedException(StorageErrors.notLeader(replica));
                             }
                             return replica;
                         });
     }
 
     /// @return the maximum staleness in milliseconds, rounded up
-    private CompletableFuture<Long> fresh(Replica replica, ReadRequest request, Caller caller) {
+    private CompletableFuture<Long> fresh(Replica replica, ReadRequest request, IncomingCall caller) {
         if (replica.quarantine().isPresent()) {
             throw notCaughtUp("the replica is damaged: " + replica.quarantine().get());
         }

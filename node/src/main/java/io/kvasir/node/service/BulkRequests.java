@@ -64,7 +64,7 @@ final class BulkRequests {
         }
     }
 
-    private CompletableFuture<Target> leader(PartitionRange range, Caller caller) {
+    private CompletableFuture<Target> leader(PartitionRange range, IncomingCall caller) {
         KeyRange keys = ClusterCodec.range(range.getStart(), range.getEnd());
         if (keys.start().length() < GlobalKey.KEYSPACE_BYTES
                 || !GlobalKey.keyspaceRange(GlobalKey.keyspaceOf(keys.start())).contains(keys)) {
@@ -93,7 +93,7 @@ final class BulkRequests {
     /// Reads the store on the disk pool, and pauses. The store changes before the state does, so
     /// the state must catch up before it can show that the read saw no dropped table.
     private <T> CompletableFuture<T> read(
-            Target target, Priority priority, Caller caller, Supplier<T> read) {
+            Target target, Priority priority, IncomingCall caller, Supplier<T> read) {
         Replica replica = target.replica;
         Supplier<Paced<T>> paced =
                 () -> new Paced<>(pacer.begin(priority), DiskReads.of(replica, read));
@@ -118,7 +118,7 @@ final class BulkRequests {
                                         caller.thread()));
     }
 
-    CompletableFuture<CutResponse> cut(CutRequest request, Caller caller) {
+    CompletableFuture<CutResponse> cut(CutRequest request, IncomingCall caller) {
         return leader(request.getRange(), caller).thenCompose(target -> cut(request, target));
     }
 
@@ -189,7 +189,7 @@ final class BulkRequests {
         }
     }
 
-    CompletableFuture<ReadLogResponse> readLog(ReadLogRequest request, Caller caller) {
+    CompletableFuture<ReadLogResponse> readLog(ReadLogRequest request, IncomingCall caller) {
         long wait = TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getWaitMs()));
         long untilNanos = caller.now() + Math.min(wait, caller.timeLeftNanos() * 9 / 10);
         return leader(request.getRange(), caller)
@@ -199,7 +199,7 @@ final class BulkRequests {
 
     /// Long-polls until there are records or the time is up.
     private CompletableFuture<ReadLogResponse> poll(
-            ReadLogRequest request, Target target, long after, long untilNanos, Caller caller) {
+            ReadLogRequest request, Target target, long after, long untilNanos, IncomingCall caller) {
         return read(
                         target,
                         Priority.HIGH,
@@ -239,7 +239,7 @@ final class BulkRequests {
         return state;
     }
 
-    CompletableFuture<BulkScanResponse> scan(BulkScanRequest request, Caller caller) {
+    CompletableFuture<BulkScanResponse> scan(BulkScanRequest request, IncomingCall caller) {
         return leader(request.getRange(), caller)
                 .thenCompose(target ->
                         read(
@@ -257,7 +257,7 @@ final class BulkRequests {
                                                                 request.getTombstones()))));
     }
 
-    CompletableFuture<LoadResponse> load(LoadRequest request, Caller caller) {
+    CompletableFuture<LoadResponse> load(LoadRequest request, IncomingCall caller) {
         if (request.getRecordsCount() > RECORDS_MAX) {
             throw new InvalidArgumentException(
                     "the request has "
@@ -291,7 +291,7 @@ final class BulkRequests {
                 response.addOutcomes(LoadOutcome.LOAD_OUTCOME_UNSPECIFIED);
                 // An unknown outcome must not be hidden behind another record's rejection.
                 if (!response.hasError() || failed.code() == ErrorCode.OUTCOME_UNKNOWN) {
-                    response.setError(Failures.of(failed));
+                    response.setError(StorageErrors.of(failed));
                 }
             } else {
                 response.addOutcomes(((LoadCommand.Loaded) outcomes.get(i)).outcome());

@@ -357,7 +357,7 @@ final class CapacityGate {
     }
 
     private static StorageError error(Throttling throttling) {
-        return Failures.throttled(
+        return StorageErrors.throttled(
                 throttling,
                 (throttling.cause() == Throttling.Cause.PROVISIONED_CAPACITY
                                 ? "the provisioned capacity of "

@@ -31,7 +31,7 @@ final class ChangedKeys {
         this.nanos = nanos;
     }
 
-    CompletableFuture<ChangedKeysResponse> list(ChangedKeysRequest request, Caller caller) {
+    CompletableFuture<ChangedKeysResponse> list(ChangedKeysRequest request, IncomingCall caller) {
         List<KeyRange> ranges =
                 List.of(GlobalKey.keyspaceRange(new KeyspaceId(request.getKeyspace())));
         return access.leader(request.getPartition(), ranges, caller)

@@ -17,9 +17,9 @@ import java.util.Optional;
 
 /// A decoder from wire write operations to the commands that the leader evaluates.
 public final class CommandDecoder {
-    private final Expressions expressions;
+    private final ExpressionBinder expressions;
 
-    public CommandDecoder(Expressions expressions) {
+    public CommandDecoder(ExpressionBinder expressions) {
         this.expressions = expressions;
     }
 

@@ -43,7 +43,7 @@ public final class DiskReads {
     private record Read<T>(
             int keyspace,
             int items,
-            Caller caller,
+            IncomingCall caller,
             Function<Tier, Optional<T>> read,
             long queuedNanos,
             CompletableFuture<T> result) {
@@ -72,7 +72,7 @@ public final class DiskReads {
     /// @param items the number of items that the read may fetch, or `PAGE`
     /// @param read returns empty if its tier is insufficient, which never applies to the disk tier
     <T> CompletableFuture<T> run(
-            int keyspace, int items, Caller caller, Function<Tier, Optional<T>> read) {
+            int keyspace, int items, IncomingCall caller, Function<Tier, Optional<T>> read) {
         Optional<T> cached = read.apply(Tier.CACHE);
         if (cached.isPresent()) {
             return CompletableFuture.completedFuture(cached.get());

@@ -36,7 +36,7 @@ final class FeedBarrier {
         this.indexes = indexes;
     }
 
-    CompletableFuture<PassFeedResponse> pass(PassFeedRequest request, Caller caller) {
+    CompletableFuture<PassFeedResponse> pass(PassFeedRequest request, IncomingCall caller) {
         List<KeyRange> items = List.of(ClusterCodec.range(request.getStart(), request.getEnd()));
         Replica hosted = replicas.get(new PartitionId(request.getPartition().getId()));
         if (hosted != null && !hosted.state().range().overlaps(items.getFirst())) {
@@ -54,7 +54,7 @@ final class FeedBarrier {
     }
 
     private CompletableFuture<PassFeedResponse> begin(
-            PassFeedRequest request, List<KeyRange> items, Replica replica, Caller caller) {
+            PassFeedRequest request, List<KeyRange> items, Replica replica, IncomingCall caller) {
         return reads.run(
                         RequestKeyspaces.of(request),
                         1,
@@ -78,7 +78,7 @@ final class FeedBarrier {
             List<KeyRange> items,
             Replica replica,
             long requested,
-            Caller caller) {
+            IncomingCall caller) {
         PartitionState state = replica.state();
         access.requireUnchanged(replica, request.getPartition(), items);
         KeyspaceId table = GlobalKey.keyspaceOf(items.getFirst().start());
@@ -113,7 +113,7 @@ final class FeedBarrier {
     private void requireLeading(PassFeedRequest request, List<KeyRange> items, Replica replica) {
         access.requireUnchanged(replica, request.getPartition(), items);
         if (!replica.leadership().ready()) {
-            throw new RejectedException(Failures.notLeader(replica));
+            throw new RejectedException(StorageErrors.notLeader(replica));
         }
     }
 }

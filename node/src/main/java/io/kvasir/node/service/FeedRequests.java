@@ -23,7 +23,7 @@ final class FeedRequests {
         this.capacity = capacity;
     }
 
-    CompletableFuture<FeedResponse> feed(FeedRequest request, Caller caller) {
+    CompletableFuture<FeedResponse> feed(FeedRequest request, IncomingCall caller) {
         FeedStep step = FeedStep.fromWire(request);
         List<KeyRange> ranges = step.keys().stream().map(Access::only).toList();
         return access.leader(request.getPartition(), ranges, caller)
@@ -51,8 +51,8 @@ final class FeedRequests {
                 }
                 throw new RejectedException(
                         failed.code() == ErrorCode.NOT_LEADER
-                                ? Failures.notLeader(replica)
-                                : Failures.of(failed));
+                                ? StorageErrors.notLeader(replica)
+                                : StorageErrors.of(failed));
             }
             case CommandOutcome other ->
                     throw new IllegalStateException(

@@ -8,7 +8,7 @@ import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.index.IndexEntry;
-import io.kvasir.node.proposer.WriteReply;
+import io.kvasir.node.proposer.WriteOutcomes;
 import io.kvasir.node.replica.LoadMeter;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.ReadCallers;
@@ -42,7 +42,7 @@ final class Metering {
         }
     }
 
-    static void wrote(Replica replica, List<WriteCommand> commands, WriteReply reply) {
+    static void wrote(Replica replica, List<WriteCommand> commands, WriteOutcomes reply) {
         for (int i = 0; i < reply.outcomes().size(); i++) {
             if (reply.outcomes().get(i) instanceof WriteOutcome.Done done) {
                 replica.load()

@@ -26,7 +26,7 @@ final class PointedPage {
     /// The number of stale or other indexes' pointers that a page skips before it ends early.
     static final int PASSED_OVER_MAX = 10_000;
 
-    private final Page page;
+    private final RangePageBuilder page;
     private final KeyRange owned;
     private final Index index;
     private final Tier tier;
@@ -36,7 +36,7 @@ final class PointedPage {
     private boolean tierSuffices = true;
 
     /// @param owned the part of the requested range that the partition holds
-    PointedPage(Page page, RangeRead read, KeyRange owned, Index index, Tier tier) {
+    PointedPage(RangePageBuilder page, RangeRead read, KeyRange owned, Index index, Tier tier) {
         this.page = page;
         this.owned = owned;
         this.index = index;

@@ -28,7 +28,7 @@ final class ReadAhead {
     }
 
     /// @return completes when the items are cached or loading fails; the read itself reports errors
-    CompletableFuture<Boolean> load(StoreReader store, KeysRead read, Caller caller) {
+    CompletableFuture<Boolean> load(StoreReader store, KeysRead read, IncomingCall caller) {
         try {
             return reads.run(
                             RequestKeyspaces.ofKeys(read),

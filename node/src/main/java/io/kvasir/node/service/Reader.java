@@ -32,9 +32,9 @@ public final class Reader {
     static final int BRIEF_ITEMS_MAX = 100;
     static final long BRIEF_BYTES_MAX = 128 * 1024;
 
-    private final Expressions expressions;
+    private final ExpressionBinder expressions;
 
-    Reader(Expressions expressions) {
+    Reader(ExpressionBinder expressions) {
         this.expressions = expressions;
     }
 
@@ -126,7 +126,7 @@ public final class Reader {
                     : Optional.of(
                             new SearchSlice(read, expressions, hidden).read(store, range, tier));
         }
-        Page page = page(read, tier, hidden);
+        RangePageBuilder page = page(read, tier, hidden);
         ScanEnd end =
                 store.scan(
                         Space.ITEM.range(range),
@@ -139,8 +139,8 @@ public final class Reader {
                 : Optional.of(page.finish());
     }
 
-    private Page page(RangeRead read, Tier tier, Hidden hidden) {
-        return new Page(
+    private RangePageBuilder page(RangeRead read, Tier tier, Hidden hidden) {
+        return new RangePageBuilder(
                 read,
                 hidden,
                 tier == Tier.CACHE,

@@ -42,7 +42,7 @@ final class Reads {
         this.ahead = new ReadAhead(disk);
     }
 
-    CompletableFuture<ReadResponse> read(ReadRequest request, Caller caller) {
+    CompletableFuture<ReadResponse> read(ReadRequest request, IncomingCall caller) {
         List<KeyRange> ranges = ranges(request);
         return loaded(request, access.admit(request, ranges, caller), caller)
                 .thenComposeAsync(
@@ -63,7 +63,7 @@ final class Reads {
 
     /// Prefetches from disk while the read awaits admission.
     private CompletableFuture<Access.Admitted> loaded(
-            ReadRequest request, CompletableFuture<Access.Admitted> admission, Caller caller) {
+            ReadRequest request, CompletableFuture<Access.Admitted> admission, IncomingCall caller) {
         Replica replica =
                 admission.isDone() || !ReadAhead.isWorthwhile(request.getKeys())
                         ? null
@@ -80,7 +80,7 @@ final class Reads {
             List<KeyRange> ranges,
             Replica replica,
             long stalenessMs,
-            Caller caller) {
+            IncomingCall caller) {
         LastDeletes before = replica.state().lastDeletes();
         int items = request.hasKeys() ? request.getKeys().getKeysCount() : DiskReads.PAGE;
         return disk.run(

@@ -17,11 +17,11 @@ final class RejectedException extends RuntimeException {
     }
 
     RejectedException(ErrorCode code, String message) {
-        this(Failures.of(code, message));
+        this(StorageErrors.of(code, message));
     }
 
     RejectedException(Throttling throttling, String message) {
-        this(Failures.throttled(throttling, message));
+        this(StorageErrors.throttled(throttling, message));
     }
 
     StorageError error() {

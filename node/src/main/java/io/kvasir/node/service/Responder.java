@@ -40,8 +40,8 @@ final class Responder {
     }
 
     /// Charges the response of `work` to the memory budget until it is sent.
-    <T extends MessageLite> Function<Caller, CompletableFuture<T>> budgeted(
-            StreamObserver<T> observer, Function<Caller, CompletableFuture<T>> work) {
+    <T extends MessageLite> Function<IncomingCall, CompletableFuture<T>> budgeted(
+            StreamObserver<T> observer, Function<IncomingCall, CompletableFuture<T>> work) {
         ResponseMemory.Reservation reservation = unsent.reservation(observer);
         return caller ->
                 work.apply(caller)
@@ -56,7 +56,7 @@ final class Responder {
     <T> void respond(
             String operation,
             StreamObserver<T> observer,
-            Function<Caller, CompletableFuture<T>> work,
+            Function<IncomingCall, CompletableFuture<T>> work,
             Function<StorageError, T> failed,
             Function<T, StorageError> error) {
         long begun = System.nanoTime();
@@ -67,7 +67,7 @@ final class Responder {
                                         begin(work)
                                                 .exceptionally(failure ->
                                                         failed.apply(rejection(failure))),
-                                response -> Failures.name(error.apply(response)))
+                                response -> StorageErrors.name(error.apply(response)))
                         .thenAccept(response -> {
                             int code = error.apply(response).getCode();
                             metrics.record(operation, code, System.nanoTime() - begun);
@@ -80,9 +80,9 @@ final class Responder {
                         });
     }
 
-    private <T> CompletableFuture<T> begin(Function<Caller, CompletableFuture<T>> work) {
+    private <T> CompletableFuture<T> begin(Function<IncomingCall, CompletableFuture<T>> work) {
         try {
-            return work.apply(Caller.current(here.get(), nanos));
+            return work.apply(IncomingCall.current(here.get(), nanos));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -95,7 +95,7 @@ final class Responder {
         return switch (Errors.cause(failure)) {
             case RejectedException e -> e.error();
             case InvalidArgumentException e ->
-                    Failures.of(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+                    StorageErrors.of(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
             case Throwable fault -> throw new CompletionException(fault);
         };
     }

@@ -53,7 +53,7 @@ final class SearchSlice {
     private long scannedBytes;
     private long matchBytes;
 
-    SearchSlice(RangeRead read, Expressions expressions, Reader.Hidden hidden) {
+    SearchSlice(RangeRead read, ExpressionBinder expressions, Reader.Hidden hidden) {
         this.search = read.getSearch();
         PackedVector vector = new PackedVector(ItemCodec.fromWire(search.getVector()));
         if (vector.dimensions() < 1) {

@@ -23,7 +23,7 @@ public record SlowRequestWatch(
             String operation,
             Object request,
             PartitionRef partition,
-            Caller caller,
+            IncomingCall caller,
             CompletableFuture<T> response) {
         var _ =
                 response.whenComplete((_, _) -> {

@@ -165,7 +165,7 @@ public final class Steps {
                     response.setError(
                             failed.code() == ErrorCode.NOT_LEADER
                                     ? notLeader
-                                    : Failures.of(failed));
+                                    : StorageErrors.of(failed));
             case WriteOutcome.Done _,
                     WriteOutcome.Conflicted _,
                     FeedStep.Applied _,
@@ -189,19 +189,19 @@ public final class Steps {
             }
             case ActionResult.ConditionFailed(var attributes) -> {
                 wire.setError(
-                        Failures.of(ErrorCode.CONDITION_FAILED, "The conditional request failed"));
+                        StorageErrors.of(ErrorCode.CONDITION_FAILED, "The conditional request failed"));
                 attributes.ifPresent(bytes -> wire.setAttributes(Reader.bytes(bytes)));
             }
             case ActionResult.Conflict(TransactionId holder, long ageMs) ->
                     wire.setError(conflict(holder, ageMs));
             case ActionResult.Invalid(String message) ->
-                    wire.setError(Failures.of(ErrorCode.INVALID_ARGUMENT, message));
+                    wire.setError(StorageErrors.of(ErrorCode.INVALID_ARGUMENT, message));
         }
         return wire.build();
     }
 
     static StorageError conflict(TransactionId holder, long ageMs) {
-        return Failures.of(ErrorCode.TRANSACTION_CONFLICT, "Transaction is ongoing for the item")
+        return StorageErrors.of(ErrorCode.TRANSACTION_CONFLICT, "Transaction is ongoing for the item")
                 .toBuilder()
                 .setLockedBy(wire(holder))
                 .setLockedForMs(ageMs)

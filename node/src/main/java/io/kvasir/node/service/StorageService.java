@@ -73,7 +73,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     private final Reads reads;
     private final Writes writes;
-    private final TransactionRequests transactions;
+    private final StepRequests transactions;
     private final Locks locks;
     private final FeedRequests feeds;
     private final FeedBarrier feedBarrier;
@@ -111,7 +111,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             LongSupplier nanos,
             Supplier<Executor> here,
             Supplier<Executor> later) {
-        Expressions expressions = new Expressions();
+        ExpressionBinder expressions = new ExpressionBinder();
         CommandDecoder commands = new CommandDecoder(expressions);
         Access access = new Access(replicas, cluster, stalenessMax, readyTimeout, nanos);
         CapacityGate capacity = new CapacityGate(meters);
@@ -119,7 +119,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.reads = new Reads(replicas, access, new Reader(expressions), capacity, disk);
         this.writes = new Writes(access, commands, capacity);
         this.transactions =
-                new TransactionRequests(replicas, access, new Steps(commands), capacity);
+                new StepRequests(replicas, access, new Steps(commands), capacity);
         this.locks = new Locks(replicas);
         this.feeds = new FeedRequests(access, capacity);
         this.feedBarrier = new FeedBarrier(replicas, access, disk, indexes);
@@ -150,7 +150,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private void read(
             ReadRequest request,
             StreamObserver<ReadResponse> observer,
-            Function<Caller, CompletableFuture<ReadResponse>> work) {
+            Function<IncomingCall, CompletableFuture<ReadResponse>> work) {
         responder.respond(
                 operation(request),
                 observer,
@@ -159,7 +159,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 ReadResponse::getError);
     }
 
-    private CompletableFuture<ReadResponse> read(ReadRequest request, Caller caller) {
+    private CompletableFuture<ReadResponse> read(ReadRequest request, IncomingCall caller) {
         return slow.watch(
                 operation(request),
                 request,
@@ -172,7 +172,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         return request.getConsistency() == Consistency.STRONG ? "read_strong" : "read_eventual";
     }
 
-    private CompletableFuture<WriteResponse> write(WriteRequest request, Caller caller) {
+    private CompletableFuture<WriteResponse> write(WriteRequest request, IncomingCall caller) {
         return slow.watch(
                 "write", request, request.getPartition(), caller, writes.write(request, caller));
     }
@@ -184,7 +184,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     private void write(
             StreamObserver<WriteResponse> observer,
-            Function<Caller, CompletableFuture<WriteResponse>> work) {
+            Function<IncomingCall, CompletableFuture<WriteResponse>> work) {
         responder.respond(
                 "write",
                 observer,
@@ -193,7 +193,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 WriteResponse::getError);
     }
 
-    private CompletableFuture<TransactResponse> transact(TransactRequest request, Caller caller) {
+    private CompletableFuture<TransactResponse> transact(TransactRequest request, IncomingCall caller) {
         return slow.watch(
                 "transact",
                 request,
@@ -209,7 +209,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     private void transact(
             StreamObserver<TransactResponse> observer,
-            Function<Caller, CompletableFuture<TransactResponse>> work) {
+            Function<IncomingCall, CompletableFuture<TransactResponse>> work) {
         responder.respond(
                 "transact",
                 observer,
@@ -227,7 +227,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private void serve(PipelineRequest request, Executor thread, Pipelines.Reply reply) {
         Deadline deadline =
                 Deadline.after(request.getTimeoutMicros(), TimeUnit.MICROSECONDS, ticker);
-        Caller caller = new Caller(deadline, thread, nanos);
+        IncomingCall caller = new IncomingCall(deadline, thread, nanos);
         reply.onSend(() -> pacer.observe(caller.now() - caller.times().begunNanos));
         switch (request.getRequestCase()) {
             case READ ->

@@ -8,7 +8,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
-import io.kvasir.node.partition.stream.Shard;
+import io.kvasir.node.partition.stream.ShardSpan;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.ItemCodec;
@@ -37,7 +37,7 @@ final class StreamReads {
         this.reads = reads;
     }
 
-    CompletableFuture<ListShardsResponse> shards(ListShardsRequest request, Caller caller) {
+    CompletableFuture<ListShardsResponse> shards(ListShardsRequest request, IncomingCall caller) {
         KeyspaceId table = new KeyspaceId(request.getKeyspace());
         List<KeyRange> ranges = List.of(GlobalKey.keyspaceRange(table));
         return access.leader(request.getPartition(), ranges, caller)
@@ -63,7 +63,7 @@ final class StreamReads {
         return state.tables().rules(table).map(TableRules::streams).orElse(TableStreams.NONE);
     }
 
-    CompletableFuture<ReadChangesResponse> changes(ReadChangesRequest request, Caller caller) {
+    CompletableFuture<ReadChangesResponse> changes(ReadChangesRequest request, IncomingCall caller) {
         KeyspaceId table = new KeyspaceId(request.getKeyspace());
         if (!request.getAfterKey().isEmpty()
                 && !GlobalKey.keyspaceRange(table)
@@ -83,7 +83,7 @@ final class StreamReads {
             List<KeyRange> ranges,
             Replica replica,
             long untilNanos,
-            Caller caller) {
+            IncomingCall caller) {
         KeyspaceId table = new KeyspaceId(request.getKeyspace());
         return reads.run(
                         table.value(),
@@ -137,7 +137,7 @@ final class StreamReads {
         // After a concurrent split, another partition may hold the shard's keys.
         access.requireUnchanged(replica, request.getPartition(), ranges);
         TableStreams streams = streams(state, table);
-        Shard shard =
+        ShardSpan shard =
                 streams.stream(request.getStream())
                         .flatMap(stream -> stream.shard(request.getShard()))
                         .orElseThrow(() -> unknown(request, replica));
@@ -146,7 +146,7 @@ final class StreamReads {
             throw new InvalidArgumentException(
                     "the partition has no keys of shard " + request.getShard());
         }
-        ChangePage page = new ChangePage(request, shard, owned, streams.trimmed(), tier);
+        ShardPage page = new ShardPage(request, shard, owned, streams.trimmed(), tier);
         return DiskReads.of(replica, () -> page.read(replica.store(), tier, state.hybridTime()))
                 // Read the trim point last: records are deleted only after the state shows it.
                 .map(response ->

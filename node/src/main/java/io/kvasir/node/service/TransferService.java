@@ -6,7 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.node.assignment.Reconciler;
+import io.kvasir.node.assignment.ReplicaPlanner;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.MergeSteps;
@@ -117,7 +117,7 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                         // The match index is 0 until a follower has answered this leader.
                         .filter(each ->
                                 each.getValue().matchIndex() < Math.min(1, status.commitIndex())
-                                        || !Reconciler.isCaughtUp(each.getKey(), status))
+                                        || !ReplicaPlanner.isCaughtUp(each.getKey(), status))
                         .map(each -> each.getKey().node().value())
                         .filter(node -> !node.equals(without))
                         .toList();

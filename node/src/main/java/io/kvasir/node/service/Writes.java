@@ -8,7 +8,7 @@ import io.kvasir.model.table.IndexUnits;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.transaction.TransactionId;
-import io.kvasir.node.proposer.WriteReply;
+import io.kvasir.node.proposer.WriteOutcomes;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.ItemCodec;
@@ -38,7 +38,7 @@ final class Writes {
         this.capacity = capacity;
     }
 
-    CompletableFuture<WriteResponse> write(WriteRequest request, Caller caller) {
+    CompletableFuture<WriteResponse> write(WriteRequest request, IncomingCall caller) {
         if (request.getOperationsCount() > OPERATIONS_MAX) {
             throw new InvalidArgumentException(
                     "the request has "
@@ -57,7 +57,7 @@ final class Writes {
     }
 
     private CompletableFuture<WriteResponse> write(
-            WriteRequest request, List<KeyRange> ranges, Replica replica, Caller caller) {
+            WriteRequest request, List<KeyRange> ranges, Replica replica, IncomingCall caller) {
         List<WriteCommand> evaluated = new ArrayList<>(request.getOperationsCount());
         List<Optional<WriteResult>> rejected = new ArrayList<>(request.getOperationsCount());
         for (WriteOperation operation : request.getOperationsList()) {
@@ -69,7 +69,7 @@ final class Writes {
                         Optional.of(
                                 WriteResult.newBuilder()
                                         .setError(
-                                                Failures.of(
+                                                StorageErrors.of(
                                                         ErrorCode.INVALID_ARGUMENT,
                                                         String.valueOf(e.getMessage())))
                                         .build()));
@@ -96,9 +96,9 @@ final class Writes {
     }
 
     private static WriteResponse response(
-            Replica replica, List<Optional<WriteResult>> rejected, WriteReply reply) {
+            Replica replica, List<Optional<WriteResult>> rejected, WriteOutcomes reply) {
         if (isAll(reply, ErrorCode.NOT_LEADER)) {
-            throw new RejectedException(Failures.notLeader(replica));
+            throw new RejectedException(StorageErrors.notLeader(replica));
         }
         WriteResponse.Builder response =
                 WriteResponse.newBuilder().setAppliedIndex(reply.appliedIndex());
@@ -113,7 +113,7 @@ final class Writes {
     }
 
     /// Whether every write failed with this code, so none was evaluated.
-    private static boolean isAll(WriteReply reply, ErrorCode code) {
+    private static boolean isAll(WriteOutcomes reply, ErrorCode code) {
         return !reply.outcomes().isEmpty()
                 && reply.outcomes().stream()
                         .allMatch(outcome ->
@@ -142,8 +142,8 @@ final class Writes {
             case WriteOutcome.Failed failed -> {
                 result.setError(
                         isNotLeader(failed)
-                                ? Failures.notLeader(replica)
-                                : withSplitAdvice(replica, Failures.of(failed)));
+                                ? StorageErrors.notLeader(replica)
+                                : withSplitAdvice(replica, StorageErrors.of(failed)));
                 result.setOldSizeBytes(failed.oldSizeBytes());
                 failed.attributes().ifPresent(bytes -> result.setAttributes(Reader.bytes(bytes)));
             }

@@ -42,7 +42,7 @@ class LeadershipReconcilingTest {
 
     @Test
     void doesNotTransferLeadershipToSilentNode() {
-        long silent = Reconciler.FOLLOWER_SILENT_NANOS_MAX + 1;
+        long silent = ReplicaPlanner.FOLLOWER_SILENT_NANOS_MAX + 1;
         assertThat(plan(member(COMMIT, silent))).isEmpty();
     }
 
@@ -87,7 +87,7 @@ class LeadershipReconcilingTest {
                         Optional.empty(),
                         released,
                         new LinkedHashMap<>()));
-        return new Reconciler(SELF).plan(desired, 0, held(role, new LinkedHashMap<>()));
+        return new ReplicaPlanner(SELF).plan(desired, 0, held(role, new LinkedHashMap<>()));
     }
 
     private static SequencedMap<PartitionId, ActualReplica> held(
@@ -134,7 +134,7 @@ class LeadershipReconcilingTest {
                         Optional.empty(),
                         /* released= */ false,
                         new LinkedHashMap<>()));
-        return new Reconciler(SELF).plan(desired, 0, new LinkedHashMap<>());
+        return new ReplicaPlanner(SELF).plan(desired, 0, new LinkedHashMap<>());
     }
 
     private static List<Action> plan(FollowerProgress preferred) {
@@ -156,7 +156,7 @@ class LeadershipReconcilingTest {
                         Optional.empty(),
                         /* released= */ false,
                         new LinkedHashMap<>()));
-        return new Reconciler(SELF).plan(desired, 0, held(Role.LEADER, followers));
+        return new ReplicaPlanner(SELF).plan(desired, 0, held(Role.LEADER, followers));
     }
 
     private static ReplicaId replica(String node) {

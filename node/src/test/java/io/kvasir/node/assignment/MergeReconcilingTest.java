@@ -35,7 +35,7 @@ class MergeReconcilingTest {
     private static final KeyRange FIRST_HALF = new KeyRange(Bytes.EMPTY, Bytes.utf8("m"));
     private static final KeyRange SECOND_HALF = new KeyRange(Bytes.utf8("m"), null);
     private static final Sealed SEAL = new Sealed(LEFT, Epoch.FIRST);
-    private final Reconciler reconciler = new Reconciler(A);
+    private final ReplicaPlanner reconciler = new ReplicaPlanner(A);
 
     @Test
     void mergesOnlyWithCaughtUpMembersAndMatchingEpoch() {
@@ -89,7 +89,7 @@ class MergeReconcilingTest {
             assertThat(removed(gone, state(Optional.empty()), status)).isFalse();
             assertThat(removed(Set.of(), state(Optional.of(SEAL)), status)).isFalse();
         }
-        ReplicaStatus forgotten = status(Role.CANDIDATE, Reconciler.FORGOTTEN.toNanos());
+        ReplicaStatus forgotten = status(Role.CANDIDATE, ReplicaPlanner.FORGOTTEN.toNanos());
         assertThat(removed(gone, state(Optional.empty()), forgotten)).isTrue();
     }
 
@@ -98,7 +98,7 @@ class MergeReconcilingTest {
         Set<PartitionId> gone = Set.of(RIGHT);
         PartitionState sealed = state(Optional.of(SEAL));
         assertThat(removed(gone, sealed, leading(10, 10))).isFalse();
-        long silent = Reconciler.FOLLOWER_SILENT_NANOS_MAX + 1;
+        long silent = ReplicaPlanner.FOLLOWER_SILENT_NANOS_MAX + 1;
         assertThat(removed(gone, sealed, leading(10, 10, silent))).isTrue();
     }
 

@@ -33,12 +33,12 @@ import org.junit.jupiter.api.Test;
 /// Tests of the reconciler's actions during splits.
 class SplitReconcilingTest {
     private static final long AGE = 1_000_000_000L;
-    private static final long LONG_AGO = Reconciler.FORGOTTEN.toNanos();
+    private static final long LONG_AGO = ReplicaPlanner.FORGOTTEN.toNanos();
     private static final PartitionId PARENT = new PartitionId(1);
     private static final PartitionId CHILD = new PartitionId(9);
     private static final KeyRange LEFT = new KeyRange(Bytes.EMPTY, Bytes.utf8("m"));
     private static final KeyRange RIGHT = new KeyRange(Bytes.utf8("m"), null);
-    private final Reconciler reconciler = new Reconciler(A);
+    private final ReplicaPlanner reconciler = new ReplicaPlanner(A);
 
     @Test
     void splitsOnceAllMembersHaveCaughtUp() {

@@ -20,7 +20,7 @@ import io.kvasir.node.partition.index.LocalIndexPointers;
 import io.kvasir.node.partition.log.Entry;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.partition.stream.LoggedChange;
-import io.kvasir.node.partition.stream.Shard;
+import io.kvasir.node.partition.stream.ShardSpan;
 import io.kvasir.node.partition.stream.StreamRule;
 import io.kvasir.node.partition.stream.StreamedChange;
 import io.kvasir.node.partition.transaction.LockRecord;
@@ -141,9 +141,9 @@ class StoredFormatsTest {
 
     @Test
     void encodesTableRulesWithStream() {
-        Shard shard =
-                new Shard(
-                        Shard.id(1_800_000_000_000L, new PartitionId(9)),
+        ShardSpan shard =
+                new ShardSpan(
+                        ShardSpan.id(1_800_000_000_000L, new PartitionId(9)),
                         Optional.of("shardId-0"),
                         new KeyRange(KEY, null),
                         5,

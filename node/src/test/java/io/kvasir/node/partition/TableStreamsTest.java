@@ -22,7 +22,7 @@ import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.split.Merges;
 import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.partition.stream.ChangeRecord;
-import io.kvasir.node.partition.stream.Shard;
+import io.kvasir.node.partition.stream.ShardSpan;
 import io.kvasir.node.partition.stream.StreamRule;
 import io.kvasir.node.partition.stream.StreamedChange;
 import io.kvasir.node.partition.stream.StreamedChange.Kind;
@@ -108,14 +108,14 @@ class TableStreamsTest {
         assertThat(left.state.range().contains(range)).isTrue();
     }
 
-    private static List<Shard> shards(MemoryReplica of, int stream) {
+    private static List<ShardSpan> shards(MemoryReplica of, int stream) {
         return of.state.tables().rules(TABLE).orElseThrow().streams().stream(stream)
                 .orElseThrow()
                 .shardsOf(of.state.range());
     }
 
-    private static List<Shard> open(MemoryReplica of) {
-        return shards(of, 1).stream().filter(Shard::isOpen).toList();
+    private static List<ShardSpan> open(MemoryReplica of) {
+        return shards(of, 1).stream().filter(ShardSpan::isOpen).toList();
     }
 
     private List<ChangeRecord> write(MemoryReplica to, Mutation mutation, boolean expired) {
@@ -219,27 +219,27 @@ class TableStreamsTest {
     @Test
     void splitClosesOnlyTheShardThatItCuts() {
         order(replica, rules(1, stream(1, StreamView.KEYS_ONLY, false)));
-        Shard whole = open(replica).getFirst();
+        ShardSpan whole = open(replica).getFirst();
         assertThat(whole.range()).isEqualTo(KEYS);
         assertThat(whole.id()).startsWith("shardId-0000000" + NOW_MS + "-");
         long before = clock;
         MemoryReplica child = split(replica, key(0x50), 7);
-        Shard closed =
+        ShardSpan closed =
                 replica.reloaded().tables().rules(TABLE).orElseThrow().streams().stream(1)
                         .orElseThrow()
                         .shard(whole.id())
                         .orElseThrow();
         assertThat(closed.closed()).isGreaterThan(before);
         assertThat(open(replica))
-                .extracting(Shard::range)
+                .extracting(ShardSpan::range)
                 .containsExactly(new KeyRange(KEYS.start(), key(0x50)));
         assertThat(open(child))
-                .extracting(Shard::range)
+                .extracting(ShardSpan::range)
                 .containsExactly(new KeyRange(key(0x50), KEYS.end()));
         assertThat(Stream.concat(open(replica).stream(), open(child).stream()))
                 .allMatch(shard -> shard.parent().equals(Optional.of(whole.id())))
                 .allMatch(shard -> shard.opened() == closed.closed());
-        List<Shard> same = shards(replica, 1);
+        List<ShardSpan> same = shards(replica, 1);
         split(replica, KEYS.start(), 8);
         assertThat(open(child)).isNotEmpty();
         assertThat(replica.state.splits().get(new PartitionId(8))).isNotNull();
@@ -258,14 +258,14 @@ class TableStreamsTest {
         assertThat(ranges(replica, third)).hasSize(3);
         MemoryReplica fourth = split(replica, key(0x50), 9);
         assertThat(open(replica))
-                .extracting(Shard::range)
+                .extracting(ShardSpan::range)
                 .containsExactly(
                         new KeyRange(KEYS.start(), key(0x40)), new KeyRange(key(0x40), key(0x50)));
         merge(fourth, third);
         merge(replica, fourth);
         assertThat(ranges(replica)).hasSize(4);
-        List<Shard> all = shards(replica, 1);
-        assertThat(all).extracting(Shard::id).doesNotHaveDuplicates().isSorted();
+        List<ShardSpan> all = shards(replica, 1);
+        assertThat(all).extracting(ShardSpan::id).doesNotHaveDuplicates().isSorted();
         assertThat(all)
                 .filteredOn(shard -> shard.parent().isPresent())
                 .allMatch(shard ->
@@ -277,7 +277,7 @@ class TableStreamsTest {
     private static List<KeyRange> ranges(MemoryReplica... partitions) {
         List<KeyRange> ranges =
                 Stream.of(partitions)
-                        .flatMap(each -> open(each).stream().map(Shard::range))
+                        .flatMap(each -> open(each).stream().map(ShardSpan::range))
                         .sorted(Comparator.comparing(KeyRange::start))
                         .toList();
         assertThat(ranges.getFirst().start()).isEqualTo(KEYS.start());
@@ -294,7 +294,7 @@ class TableStreamsTest {
         order(right, rules(1, stream(1, StreamView.KEYS_ONLY, false)));
         merge(replica, right);
         assertThat(open(replica))
-                .extracting(Shard::range)
+                .extracting(ShardSpan::range)
                 .containsExactlyInAnyOrder(
                         new KeyRange(KEYS.start(), key(0x50)), new KeyRange(key(0x50), KEYS.end()));
     }
@@ -311,7 +311,7 @@ class TableStreamsTest {
                         stream(1, StreamView.KEYS_ONLY, true),
                         stream(2, StreamView.NEW_IMAGE, false)));
         assertThat(shards(replica, 1)).hasSize(1);
-        assertThat(shards(replica, 2)).hasSize(1).allMatch(Shard::isOpen);
+        assertThat(shards(replica, 2)).hasSize(1).allMatch(ShardSpan::isOpen);
     }
 
     private void trim(long nowMs, long last) {
@@ -337,7 +337,7 @@ class TableStreamsTest {
     @Test
     void trimsChangesPastRetentionExceptTheLast() {
         order(replica, rules(1, stream(1, StreamView.KEYS_ONLY, false)));
-        Shard whole = open(replica).getFirst();
+        ShardSpan whole = open(replica).getFirst();
         long first = put(item("red")).getFirst().version();
         long second = put(item("blue")).getFirst().version();
         split(replica, key(0x50), 7);
@@ -351,6 +351,6 @@ class TableStreamsTest {
         trim(later, second);
         assertThat(removable()).containsExactly(first);
         assertThat(streams().trimmed()).isEqualTo(second);
-        assertThat(shards(replica, 1)).hasSize(1).allMatch(Shard::isOpen);
+        assertThat(shards(replica, 1)).hasSize(1).allMatch(ShardSpan::isOpen);
     }
 }

@@ -309,7 +309,7 @@ class ProposerFairnessTest {
         return GlobalKey.of(BUSY, Bytes.utf8("k"), Bytes.utf8("s" + item));
     }
 
-    private CompletableFuture<WriteReply> submit(KeyspaceId table, int count, int bytes) {
+    private CompletableFuture<WriteOutcomes> submit(KeyspaceId table, int count, int bytes) {
         var put = new WriteCommand.Change.Put(Bytes.ofOwned(new byte[bytes]), bytes);
         return proposer.submit(
                 IntStream.range(0, count)

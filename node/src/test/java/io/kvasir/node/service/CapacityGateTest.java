@@ -185,7 +185,7 @@ class CapacityGateTest {
     }
 
     private static WriteResult.Builder failed(ErrorCode code) {
-        return WriteResult.newBuilder().setError(Failures.of(code, ""));
+        return WriteResult.newBuilder().setError(StorageErrors.of(code, ""));
     }
 
     @Test

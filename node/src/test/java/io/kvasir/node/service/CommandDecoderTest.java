@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CommandDecoderTest {
-    private final CommandDecoder commands = new CommandDecoder(new Expressions());
+    private final CommandDecoder commands = new CommandDecoder(new ExpressionBinder());
 
     /// A retry through a router of another version may omit the option.
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class DiskReadsTest {
     private static final int BUSY = 1;
     private static final int QUIET = 2;
-    private static final Caller NO_DEADLINE = new Caller(null, Runnable::run, System::nanoTime);
+    private static final IncomingCall NO_DEADLINE = new IncomingCall(null, Runnable::run, System::nanoTime);
 
     private final Queue<Runnable> pool = new ArrayDeque<>();
     private final DiskReads reads = new DiskReads(pool::add, pool::add);
@@ -58,8 +58,8 @@ class DiskReadsTest {
 
     @Test
     void dropsExpiredReadWithoutUsingTheDisk() {
-        Caller late =
-                new Caller(Deadline.after(-1, TimeUnit.SECONDS), Runnable::run, System::nanoTime);
+        IncomingCall late =
+                new IncomingCall(Deadline.after(-1, TimeUnit.SECONDS), Runnable::run, System::nanoTime);
 
         CompletableFuture<Boolean> read = read(BUSY, 1, late);
         pool.forEach(Runnable::run);
@@ -78,7 +78,7 @@ class DiskReadsTest {
                 .isEqualTo(ErrorCode.UNAVAILABLE.number());
     }
 
-    private CompletableFuture<Boolean> read(int keyspace, int items, Caller caller) {
+    private CompletableFuture<Boolean> read(int keyspace, int items, IncomingCall caller) {
         return reads.run(
                 keyspace,
                 items,

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ReaderTest {
     private static final int ITEMS = 300;
 
-    private final Reader reader = new Reader(new Expressions());
+    private final Reader reader = new Reader(new ExpressionBinder());
 
     /// Holds items under the keys 0 to 299, all of them in memory.
     private static final class Store implements StoreReader {

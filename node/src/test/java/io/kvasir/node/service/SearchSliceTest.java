@@ -95,7 +95,7 @@ class SearchSliceTest {
 
     private static Optional<ReadResponse.Builder> read(
             Store store, RangeRead.Builder read, Tier tier) {
-        return new Reader(new Expressions())
+        return new Reader(new ExpressionBinder())
                 .range(store, read.build(), KeyRange.ALL, tier, Reader.Hidden.NONE);
     }
 

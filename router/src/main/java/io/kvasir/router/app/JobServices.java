@@ -12,8 +12,8 @@ import io.kvasir.jobs.backup.MountedDirectory;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.Features;
-import io.kvasir.router.dynamodb.Operations;
 import io.kvasir.router.grpc.BackupsService;
 import io.kvasir.router.grpc.CallDispatcher;
 import io.kvasir.router.grpc.RegionsService;
@@ -88,7 +88,7 @@ final class JobServices {
     }
 
     /// @param operations executes the DynamoDB calls that other regions forward
-    Stream<BindableService> grpc(CallDispatcher dispatcher, Operations operations) {
+    Stream<BindableService> grpc(CallDispatcher dispatcher, ApiOperations operations) {
         return Stream.of(
                 new BackupsService(backups, dispatcher),
                 new RegionsService(regions.tables(), strong, tables, region, dispatcher),

@@ -17,8 +17,8 @@ import io.kvasir.router.auth.CredentialsFile;
 import io.kvasir.router.cache.RouterCache;
 import io.kvasir.router.console.ConsoleLink;
 import io.kvasir.router.console.RouterReports;
+import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.DynamoDbEndpoint;
-import io.kvasir.router.dynamodb.Operations;
 import io.kvasir.router.dynamodb.TracedEndpoint;
 import io.kvasir.router.dynamodb.UnknownMembers;
 import io.kvasir.router.dynamodb.operation.TableArn;
@@ -26,14 +26,14 @@ import io.kvasir.router.grpc.AccessInterceptor;
 import io.kvasir.router.grpc.CacheService;
 import io.kvasir.router.grpc.CallDispatcher;
 import io.kvasir.router.grpc.ChangesService;
-import io.kvasir.router.grpc.ClusterService;
+import io.kvasir.router.grpc.ClusterProxy;
 import io.kvasir.router.grpc.DataService;
 import io.kvasir.router.grpc.ErrorStatusAdapter;
 import io.kvasir.router.grpc.GroupsService;
-import io.kvasir.router.grpc.MaintenanceService;
+import io.kvasir.router.grpc.MaintenanceProxy;
 import io.kvasir.router.grpc.ResponseAccounting;
 import io.kvasir.router.grpc.SessionsService;
-import io.kvasir.router.grpc.TablesService;
+import io.kvasir.router.grpc.TablesProxy;
 import io.kvasir.router.http.HttpServer;
 import io.kvasir.router.http.NettyHttpServer;
 import io.kvasir.router.limit.FairWindows;
@@ -136,8 +136,8 @@ public final class Router implements AutoCloseable {
             return metrics.measuring(guarded(config, cached));
         }
 
-        Operations operations() {
-            return Operations.of(
+        ApiOperations operations() {
+            return ApiOperations.of(
                     served(cache.dataWithExpired()),
                     core.tables(),
                     streams,
@@ -247,15 +247,15 @@ public final class Router implements AutoCloseable {
                         dataService,
                         changes,
                         new CacheService(new ChangeLists(core), dispatcher),
-                        new TablesService(
+                        new TablesProxy(
                                 core,
                                 shared.jobs.features().regions().tables(),
                                 dispatcher,
                                 tableWarnings(shared, core)),
                         new GroupsService(
                                 new GroupService(core, shared.streams, shared.threads), dispatcher),
-                        new MaintenanceService(core, dispatcher, own, shared.threads),
-                        new ClusterService(core, dispatcher));
+                        new MaintenanceProxy(core, dispatcher, own, shared.threads),
+                        new ClusterProxy(core, dispatcher));
         List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
         interceptors.add(new ResponseAccounting(shared.unsent, shared.network::disconnect));
         Stream<BindableService> guarded =

@@ -18,10 +18,10 @@ import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.RequestReader;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.CacheAge;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.http.BodyDecompressor;
 import io.kvasir.router.http.HttpHandler;
@@ -70,7 +70,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
 
     private static final Duration MEMORY_RETRY_AFTER = Duration.ofMillis(100);
 
-    private final Operations operations;
+    private final ApiOperations operations;
     private final Authenticator authenticator;
     private final Optional<AccessControl> access;
     private final CorsPolicy cors;
@@ -97,7 +97,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     /// @param memory the budget for large bodies, including decompressed ones
     /// @param threads provides one thread for each slow request
     public DynamoDbEndpoint(
-            Operations operations,
+            ApiOperations operations,
             Authenticator authenticator,
             Optional<AccessControl> access,
             TableArn arn,
@@ -124,7 +124,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     /// Stays on the event loop unless the request may block or is slow to parse.
     @Override
     public CompletableFuture<HttpReply> handle(HttpRequest request) {
-        @Nullable Operation operation = operation(request);
+        @Nullable ApiOperation operation = operation(request);
         boolean quick =
                 request.body().length() <= QUICK_BODY_BYTES_MAX
                         && !BodyDecompressor.isCompressed(request)
@@ -138,7 +138,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     }
 
     private CompletableFuture<HttpReply> handled(
-            HttpRequest request, @Nullable Operation operation) {
+            HttpRequest request, @Nullable ApiOperation operation) {
         if (cors.isPreflight(request)) {
             return done(reply(200, "text/plain", new byte[0]));
         }
@@ -165,7 +165,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     }
 
     private CompletableFuture<HttpReply> responded(
-            HttpRequest request, @Nullable Operation operation, String replyType) {
+            HttpRequest request, @Nullable ApiOperation operation, String replyType) {
         long start = System.nanoTime();
         CacheAge cacheAge = new CacheAge();
         CompletableFuture<HttpReply> response;
@@ -186,9 +186,9 @@ public final class DynamoDbEndpoint implements HttpHandler {
         });
     }
 
-    private HttpReply success(@Nullable Operation operation, String contentType, byte[] body) {
+    private HttpReply success(@Nullable ApiOperation operation, String contentType, byte[] body) {
         Reservation memory =
-                operation != null && operation.cost() == Operation.Cost.LARGE_READ
+                operation != null && operation.cost() == ApiOperation.Cost.LARGE_READ
                         ? unsent.tryAdd(body.length, () -> {})
                                 .orElseThrow(() -> ErrorMapping.exception(unsent.throttled()))
                         : Reservation.NONE;
@@ -251,7 +251,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     }
 
     private CompletableFuture<byte[]> admitted(
-            HttpRequest request, @Nullable Operation operation, CacheAge cacheAge) {
+            HttpRequest request, @Nullable ApiOperation operation, CacheAge cacheAge) {
         try {
             limit.enter();
         } catch (RequestFailedException e) {
@@ -267,7 +267,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     }
 
     private CompletableFuture<byte[]> respond(
-            HttpRequest request, @Nullable Operation operation, CacheAge cacheAge) {
+            HttpRequest request, @Nullable ApiOperation operation, CacheAge cacheAge) {
         String principal = operation == null ? "" : principal(request, operation);
         BodyDecompressor.Plain body = plain(request);
         CompletableFuture<byte[]> response;
@@ -282,7 +282,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     }
 
     /// Returns the access key id that signed the request.
-    private String principal(HttpRequest request, Operation operation) {
+    private String principal(HttpRequest request, ApiOperation operation) {
         return switch (authenticator.authenticate(request)) {
             case AuthResult.Authenticated(String accessKeyId) -> accessKeyId;
             case AuthResult.Rejected(AuthResult.Reason reason, String message) -> {
@@ -310,14 +310,14 @@ public final class DynamoDbEndpoint implements HttpHandler {
     private CompletableFuture<byte[]> respond(
             HttpRequest request,
             Bytes body,
-            @Nullable Operation operation,
+            @Nullable ApiOperation operation,
             String principal,
             CacheAge cacheAge) {
         if (operation == null) {
             if (!body.isEmpty() && !RequestReader.isJson(body.array())) {
                 throw DynamoDbException.serialization("");
             }
-            throw Operations.none(request.header(TARGET));
+            throw ApiOperations.none(request.header(TARGET));
         }
         Structure input = RequestReader.read(body.array(), operation.input());
         operation.constraints().accept(input);
@@ -371,11 +371,11 @@ public final class DynamoDbEndpoint implements HttpHandler {
                 : DynamoDbErrorType.INTERNAL_SERVER_ERROR.exceptionName();
     }
 
-    private static Origin origin(HttpRequest request, Operation operation) {
+    private static Origin origin(HttpRequest request, ApiOperation operation) {
         return new Origin("dynamodb", operation.name(), request.peer());
     }
 
-    private @Nullable Operation operation(HttpRequest request) {
+    private @Nullable ApiOperation operation(HttpRequest request) {
         return operations.atTarget(request.header(TARGET));
     }
 

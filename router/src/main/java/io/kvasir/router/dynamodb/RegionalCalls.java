@@ -14,11 +14,11 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.RequestReader;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.CacheAge;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Forwarding;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.resource.ResourceArn;
 import io.kvasir.router.region.MultiRegion;
 import io.kvasir.routing.Guard;
@@ -47,7 +47,7 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
 
     /// Authorizes a call for another region, and returns its response. Empty if the call is for
     /// this region, which has to authorize it.
-    Optional<byte[]> forward(Operation operation, Structure request, Bytes body, Call call) {
+    Optional<byte[]> forward(ApiOperation operation, Structure request, Bytes body, Call call) {
         Forwarding forwarding = operation.forwarding().apply(request);
         if (forwarding == Forwarding.NONE || call.region().get().equals(local)) {
             return Optional.empty();
@@ -80,7 +80,7 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
 
     /// Reads the replica that a call is for.
     private Table replica(
-            Table table, Operation operation, Structure request, Call call, RequestGuard guard) {
+            Table table, ApiOperation operation, Structure request, Call call, RequestGuard guard) {
         try {
             return ClusterCodec.fromWire(
                     io.kvasir.proto.v1.Table.parseFrom(
@@ -100,7 +100,7 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
         }
     }
 
-    private static boolean fallsBack(Operation operation, Structure request, DynamoDbException e) {
+    private static boolean fallsBack(ApiOperation operation, Structure request, DynamoDbException e) {
         return operation.forwarding().apply(request) == Forwarding.READ_WITH_FALLBACK
                 && e.error().type().status() >= 500;
     }
@@ -120,7 +120,7 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
     /// Changing a regional setting of a strongly consistent table also needs the permission for
     /// that region.
     void authorizeStrongReplica(
-            Operation operation, Structure request, Call call, RequestGuard guard) {
+            ApiOperation operation, Structure request, Call call, RequestGuard guard) {
         Forwarding forwarding = operation.forwarding().apply(request);
         if (forwarding != Forwarding.WRITE_ALWAYS_REGIONAL || call.region().get().equals(local)) {
             return;
@@ -150,7 +150,7 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
 
     /// @param table the only table that the other region is authorized for
     byte[] receive(
-            TableName table, byte[] message, Function<String, @Nullable Operation> operations) {
+            TableName table, byte[] message, Function<String, @Nullable ApiOperation> operations) {
         try {
             String[] parts = decode(message);
             Call call =
@@ -163,7 +163,7 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                         Base64.getEncoder()
                                 .encodeToString(ClusterCodec.toWire(replica).toByteArray()));
             }
-            @Nullable Operation operation = operations.apply(parts[0]);
+            @Nullable ApiOperation operation = operations.apply(parts[0]);
             if (operation != null && operation.blocks()) {
                 Structure request = RequestReader.read(parts[1].getBytes(UTF_8), operation.input());
                 operation.constraints().accept(request);

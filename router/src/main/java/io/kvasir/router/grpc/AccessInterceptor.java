@@ -25,7 +25,7 @@ import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Origin;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
-import io.kvasir.router.http.Peer;
+import io.kvasir.router.http.RemoteEnd;
 import io.kvasir.router.metrics.RouterMetrics;
 import java.util.List;
 import java.util.Objects;
@@ -71,8 +71,8 @@ public final class AccessInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        Peer peer =
-                Peer.of(
+        RemoteEnd peer =
+                RemoteEnd.of(
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null);
         @Nullable String authorization = headers.get(AUTHORIZATION);
@@ -103,7 +103,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                         : next.startCall(guarded, headers));
     }
 
-    private Function<String, RequestGuard> guards(Peer peer, @Nullable String authorization) {
+    private Function<String, RequestGuard> guards(RemoteEnd peer, @Nullable String authorization) {
         AtomicBoolean wasValid = new AtomicBoolean();
         return operation -> {
             try {
@@ -120,7 +120,7 @@ public final class AccessInterceptor implements ServerInterceptor {
     }
 
     private RequestGuard begin(ConsoleCall call, String operation) {
-        Peer browser = new Peer(call.getPeer(), call.getSecure());
+        RemoteEnd browser = new RemoteEnd(call.getPeer(), call.getSecure());
         return control.begin(
                 new Origin("console", operation, browser),
                 call.getAccessKeyId(),

@@ -15,7 +15,7 @@ import io.kvasir.proto.v1.SessionResponse;
 import io.kvasir.proto.v1.SessionsGrpc;
 import io.kvasir.router.access.Origin;
 import io.kvasir.router.access.RoleAccess;
-import io.kvasir.router.http.Peer;
+import io.kvasir.router.http.RemoteEnd;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -34,8 +34,8 @@ public record SessionsService(RoleAccess roles, CallDispatcher dispatcher)
 
     private ServerCall.Listener<AssumeRoleWithWebIdentityRequest> start(
             ServerCall<AssumeRoleWithWebIdentityRequest, SessionResponse> call, Metadata headers) {
-        Peer peer =
-                Peer.of(
+        RemoteEnd peer =
+                RemoteEnd.of(
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null);
         ServerCalls.UnaryMethod<AssumeRoleWithWebIdentityRequest, SessionResponse> method =
@@ -45,7 +45,7 @@ public record SessionsService(RoleAccess roles, CallDispatcher dispatcher)
         return ServerCalls.asyncUnaryCall(method).startCall(call, headers);
     }
 
-    private SessionResponse assume(AssumeRoleWithWebIdentityRequest request, Peer peer) {
+    private SessionResponse assume(AssumeRoleWithWebIdentityRequest request, RemoteEnd peer) {
         try {
             Optional<Duration> duration =
                     Optional.of(

@@ -435,7 +435,7 @@ final class Http2Streams extends Http2ConnectionHandler {
             ChannelHandlerContext on, int id, Http2Headers headers, Bytes body) {
         AtomicBoolean isClosed = new AtomicBoolean();
         connection().stream(id).setProperty(closed, isClosed);
-        HttpRequest request = request(headers, body, Peer.of(on.channel()), isClosed::get);
+        HttpRequest request = request(headers, body, RemoteEnd.of(on.channel()), isClosed::get);
         boolean hasBody = request.wantsBody();
         CompletableFuture<HttpReply> made = Replies.to(request, handler);
         var _ =
@@ -450,7 +450,7 @@ final class Http2Streams extends Http2ConnectionHandler {
     }
 
     private static HttpRequest request(
-            Http2Headers sent, Bytes body, Peer peer, BooleanSupplier isGone) {
+            Http2Headers sent, Bytes body, RemoteEnd peer, BooleanSupplier isGone) {
         String method = "";
         String path = "";
         SequencedMap<String, String> headers = new LinkedHashMap<>();

@@ -112,7 +112,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 request.uri(),
                 headers(request),
                 Bytes.ofOwned(ByteBufUtil.getBytes(request.content())),
-                Peer.of(channel),
+                RemoteEnd.of(channel),
                 () -> !channel.isActive());
     }
 

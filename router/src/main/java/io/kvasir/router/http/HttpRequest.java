@@ -19,7 +19,7 @@ public record HttpRequest(
         String rawQuery,
         SequencedMap<String, String> headers,
         Bytes body,
-        Peer peer,
+        RemoteEnd peer,
         BooleanSupplier isGone) {
 
     private static final Pattern SERVER =
@@ -31,7 +31,7 @@ public record HttpRequest(
             String rawQuery,
             SequencedMap<String, String> headers,
             Bytes body) {
-        this(method, rawPath, rawQuery, headers, body, Peer.UNKNOWN, () -> false);
+        this(method, rawPath, rawQuery, headers, body, RemoteEnd.UNKNOWN, () -> false);
     }
 
     /// @param target the path and optional query, preceded by the scheme and host if the client
@@ -41,7 +41,7 @@ public record HttpRequest(
             String target,
             SequencedMap<String, String> headers,
             Bytes body,
-            Peer peer,
+            RemoteEnd peer,
             BooleanSupplier isGone) {
         Matcher server = SERVER.matcher(target);
         String local = server.lookingAt() ? target.substring(server.end()) : target;

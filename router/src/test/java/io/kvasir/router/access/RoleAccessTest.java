@@ -8,7 +8,7 @@ import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.role.Sessions;
 import io.kvasir.access.user.Users;
-import io.kvasir.router.http.Peer;
+import io.kvasir.router.http.RemoteEnd;
 import io.kvasir.testkit.TestIssuer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ class RoleAccessTest {
                             Optional.empty());
             RoleAccess roles = new RoleAccess(Optional.of(control));
             roles.assumeWithToken(
-                    new Origin("sts", "AssumeRoleWithWebIdentity", new Peer("::1", true)),
+                    new Origin("sts", "AssumeRoleWithWebIdentity", new RemoteEnd("::1", true)),
                     new Sessions.Request("shop", "web", Optional.empty()),
                     issuer.token(now, "'sub':'pod','aud':'kvasir'"));
             int requests = issuer.requests().size();

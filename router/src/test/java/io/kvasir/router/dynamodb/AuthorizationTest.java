@@ -15,10 +15,10 @@ import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.OfflineCheck;
 import io.kvasir.router.access.Origin;
 import io.kvasir.router.access.RequestGuard;
-import io.kvasir.router.dynamodb.operation.Operation;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
-import io.kvasir.router.http.Peer;
+import io.kvasir.router.http.RemoteEnd;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.request.DeleteItem;
@@ -175,9 +175,9 @@ class AuthorizationTest {
         table.grant("{Effect:'Allow',Action:'*',Resource:'*',Condition:{" + condition + "}}");
     }
 
-    private static Operations operations() {
+    private static ApiOperations operations() {
         MemoryCluster cluster = new MemoryCluster();
-        return Operations.of(
+        return ApiOperations.of(
                 cluster,
                 cluster,
                 cluster.streams(),
@@ -189,7 +189,7 @@ class AuthorizationTest {
 
     @Test
     void everyOperationIsCovered() {
-        Operations operations = operations();
+        ApiOperations operations = operations();
 
         assertThat(all().map(Row::operation))
                 .as("a new operation needs a row here")
@@ -269,7 +269,7 @@ class AuthorizationTest {
     /// A forwarded request runs without a guard. Those that are accepted find no table here.
     @Test
     void otherRegionsReachOnlyRegionalSettings() {
-        Operations operations = operations();
+        ApiOperations operations = operations();
         Stream<Row> accepted =
                 all().filter(row -> {
                     String request = row.operation() + "\n" + table.json(row.request());
@@ -355,7 +355,7 @@ class AuthorizationTest {
     void operationCannotBeDeclaredWithoutRule() {
         Shape.Structure input = Shape.structure("SearchVectorsInput");
 
-        assertThatThrownBy(() -> Operation.blocking(input, null, (_, _) -> new byte[0]))
+        assertThatThrownBy(() -> ApiOperation.blocking(input, null, (_, _) -> new byte[0]))
                 .hasMessage("SearchVectors has no access rule");
     }
 
@@ -547,7 +547,7 @@ class AuthorizationTest {
         RequestGuard guard =
                 table.control(cluster)
                         .begin(
-                                new Origin("grpc", "RestoreItems", new Peer("127.0.0.1", true)),
+                                new Origin("grpc", "RestoreItems", new RemoteEnd("127.0.0.1", true)),
                                 "root",
                                 "TOTAL");
         Item key = Item.of("a", AttributeValue.of("ann")).with("b", AttributeValue.of("1"));

@@ -64,7 +64,7 @@ class DynamoDbEndpointTest {
     static void start() {
         DynamoDbEndpoint endpoint =
                 new DynamoDbEndpoint(
-                        Operations.standalone(),
+                        ApiOperations.standalone(),
                         Authenticator.accepting(Clock.systemUTC()),
                         Optional.empty(),
                         new TableArn("eu-west-1", TableArn.DEFAULT.account()),
@@ -183,7 +183,7 @@ class DynamoDbEndpointTest {
     private static HttpServer verifying() {
         DynamoDbEndpoint endpoint =
                 new DynamoDbEndpoint(
-                        Operations.standalone(),
+                        ApiOperations.standalone(),
                         Authenticator.verifying(
                                 Map.of("id", "secret"), "dynamodb", Clock.systemUTC()),
                         Optional.empty(),

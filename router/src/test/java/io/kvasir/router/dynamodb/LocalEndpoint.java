@@ -91,7 +91,7 @@ final class LocalEndpoint implements AutoCloseable {
                         memory,
                         unsent,
                         new DynamoDbEndpoint(
-                                Operations.of(
+                                ApiOperations.of(
                                         access.map(_ -> AccessControl.guard(cluster))
                                                 .orElse(cluster),
                                         cluster,

@@ -55,8 +55,8 @@ class ReplicaUpdatesTest {
     })
     void otherRegionReachesOnlyTheSettingsOfItsTable(String operation, String name, String error) {
         MemoryCluster empty = new MemoryCluster();
-        Operations operations =
-                Operations.of(
+        ApiOperations operations =
+                ApiOperations.of(
                         empty,
                         empty,
                         empty.streams(),

@@ -2,7 +2,7 @@ package io.kvasir.router.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.router.dynamodb.operation.Operation;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import java.time.Duration;
@@ -30,8 +30,8 @@ class SdkRequestsTest {
             Set.of("DisassociateReplicationGroupMemberAction", "VectorIndex", "VectorIndexUpdate");
 
     private static final MemoryCluster CLUSTER = new MemoryCluster();
-    private static final Operations OPERATIONS =
-            Operations.of(
+    private static final ApiOperations OPERATIONS =
+            ApiOperations.of(
                     CLUSTER,
                     CLUSTER,
                     CLUSTER.streams(),
@@ -53,9 +53,9 @@ class SdkRequestsTest {
     @MethodSource("requests")
     void everyMemberIsDeclaredUnlessTheOperationIsRejected(Class<?> request) throws Exception {
         String name = request.getSimpleName().replaceFirst("Request$", "");
-        Operation operation = OPERATIONS.find(name);
+        ApiOperation operation = OPERATIONS.find(name);
         if (operation == null) {
-            assertThat(Operations.NOT_SUPPORTED).contains(name);
+            assertThat(ApiOperations.NOT_SUPPORTED).contains(name);
         } else {
             assertThat(
                             undeclared(

@@ -2,7 +2,7 @@ package io.kvasir.router.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.router.dynamodb.operation.Operation;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import java.net.URL;
@@ -96,7 +96,7 @@ class ServiceModelTest {
                     "GetShardIterator", GetShardIteratorRequest.builder().build(),
                     "GetRecords", GetRecordsRequest.builder().build());
 
-    private static final Operations OPERATIONS = operations();
+    private static final ApiOperations OPERATIONS = operations();
     private static Model model;
 
     private final List<String> differences = new ArrayList<>();
@@ -114,9 +114,9 @@ class ServiceModelTest {
                         .unwrap();
     }
 
-    private static Operations operations() {
+    private static ApiOperations operations() {
         MemoryCluster cluster = new MemoryCluster();
-        return Operations.of(
+        return ApiOperations.of(
                 cluster,
                 cluster,
                 cluster.streams(),
@@ -128,7 +128,7 @@ class ServiceModelTest {
 
     static Stream<String> implemented() {
         return OPERATIONS.names().stream()
-                .filter(name -> OPERATIONS.find(name).service().equals(Operation.DYNAMODB))
+                .filter(name -> OPERATIONS.find(name).service().equals(ApiOperation.DYNAMODB))
                 .sorted();
     }
 
@@ -153,17 +153,17 @@ class ServiceModelTest {
                 .filter(operation -> operation.getId().getNamespace().equals(NAMESPACE))
                 .forEach(operation -> all.add(operation.getId().getName()));
         Set<String> known = new TreeSet<>(implemented().toList());
-        known.addAll(Operations.NOT_SUPPORTED);
+        known.addAll(ApiOperations.NOT_SUPPORTED);
 
         assertThat(all).hasSize(58);
         assertThat(known).as("the SDK has newer ones").containsAll(all);
-        assertThat(OPERATIONS.names()).doesNotContainAnyElementsOf(Operations.NOT_SUPPORTED);
+        assertThat(OPERATIONS.names()).doesNotContainAnyElementsOf(ApiOperations.NOT_SUPPORTED);
     }
 
     @ParameterizedTest
     @MethodSource("implemented")
     void requestShapeMatchesServiceModel(String name) {
-        Operation operation = java.util.Objects.requireNonNull(OPERATIONS.find(name));
+        ApiOperation operation = java.util.Objects.requireNonNull(OPERATIONS.find(name));
         OperationShape modelled =
                 model.expectShape(ShapeId.fromParts(NAMESPACE, name), OperationShape.class);
         StructureShape input = model.expectShape(modelled.getInputShape(), StructureShape.class);

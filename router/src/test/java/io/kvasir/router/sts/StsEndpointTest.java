@@ -14,7 +14,7 @@ import io.kvasir.router.access.RoleAccess;
 import io.kvasir.router.auth.Authenticator;
 import io.kvasir.router.http.HttpReply;
 import io.kvasir.router.http.HttpRequest;
-import io.kvasir.router.http.Peer;
+import io.kvasir.router.http.RemoteEnd;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -34,11 +34,11 @@ class StsEndpointTest {
     private static final String FORM =
             "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=arn:aws:iam::123456789012:role/shop"
                     + "&RoleSessionName=web&WebIdentityToken=secret-token";
-    private static final Peer SECURE = new Peer("192.0.2.1", true);
+    private static final RemoteEnd SECURE = new RemoteEnd("192.0.2.1", true);
 
     @TempDir Path directory;
 
-    private String post(String form, Peer peer, boolean hasUsers) {
+    private String post(String form, RemoteEnd peer, boolean hasUsers) {
         return send(
                 new HttpRequest(
                         "POST", "/", "", formHeaders(), Bytes.utf8(form), peer, () -> false),
@@ -150,8 +150,8 @@ class StsEndpointTest {
 
     @Test
     void startsNoSessionInPlainTextExceptOnLoopback() {
-        assertThat(post(FORM, new Peer("::1", false), true)).contains("InvalidIdentityToken");
-        assertThat(post(FORM, new Peer("192.0.2.1", false), true)).contains("AccessDenied", "TLS");
+        assertThat(post(FORM, new RemoteEnd("::1", false), true)).contains("InvalidIdentityToken");
+        assertThat(post(FORM, new RemoteEnd("192.0.2.1", false), true)).contains("AccessDenied", "TLS");
         assertThat(directory.resolve("audit"))
                 .content()
                 .contains("denial", "192.0.2.1", "role/shop")

@@ -90,7 +90,7 @@ final class Migration implements AutoCloseable {
         status = () -> "checking permissions, and measuring the rate of writes";
         preflight.checkDynamoDb();
         print(
-                new Plan(source, clients.dynamoDb(), options)
+                new MigrationPlan(source, clients.dynamoDb(), options)
                         .render(destination, preflight.problems));
     }
 

@@ -10,8 +10,8 @@ import io.kvasir.client.PutItem;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
 import io.kvasir.client.TableIndex.State;
-import io.kvasir.engines.index.IndexCheck;
-import io.kvasir.engines.index.IndexCheck.Result;
+import io.kvasir.engines.index.OnlineIndexCheck;
+import io.kvasir.engines.index.OnlineIndexCheck.Result;
 import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
@@ -107,7 +107,7 @@ class IndexCommandsIT {
             // The check expects a keys-only projection, but the actual index projects all
             // attributes.
             TableIndex other = table.indexes().getFirst().showingOnly();
-            Result found = new IndexCheck(client, table, other, Duration.ZERO).run();
+            Result found = new OnlineIndexCheck(client, table, other, Duration.ZERO).run();
             assertThat(found.differences())
                     .extracting(difference -> difference.key().get("id"))
                     .contains(AttributeValue.of("i1"), AttributeValue.of("i2"));

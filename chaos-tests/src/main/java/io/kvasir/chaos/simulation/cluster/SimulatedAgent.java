@@ -10,7 +10,7 @@ import io.kvasir.node.app.ControlPlaneLink;
 import io.kvasir.node.app.HeartbeatExchange;
 import io.kvasir.node.app.LeadershipTransfers;
 import io.kvasir.node.app.NodeRecords;
-import io.kvasir.node.assignment.Reconciler;
+import io.kvasir.node.assignment.ReplicaPlanner;
 import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.feed.RoutedIndexPartitions;
@@ -150,7 +150,7 @@ final class SimulatedAgent implements SimulatedNodes.Agent {
                         report -> report.setDiskBytes(DISK_BYTES).setDiskFreeBytes(DISK_BYTES));
         ActionExecutor executor =
                 new ActionExecutor(
-                        new Reconciler(self),
+                        new ReplicaPlanner(self),
                         new LeadershipTransfers(
                                 self, replicas, LocalDisk.AMPLE, MoveSteps.NONE, this::reportSoon),
                         replicas,

@@ -6,8 +6,8 @@ import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.health.ControlPlanePoll;
 import io.kvasir.control.log.Applied;
 import io.kvasir.control.log.ControlStateMachine;
-import io.kvasir.control.log.SnapshotSource;
 import io.kvasir.control.log.SnapshotStore;
+import io.kvasir.control.log.StateSource;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.reconcile.LiveCluster;
@@ -158,7 +158,7 @@ public final class SimulatedControlPlanes {
     }
 
     private ControlStateMachine open(String name) {
-        SnapshotSource source =
+        StateSource source =
                 (from, _) -> {
                     String sender = from.replica().node().value();
                     if (!nodes.cluster.canReach(name, sender)) {

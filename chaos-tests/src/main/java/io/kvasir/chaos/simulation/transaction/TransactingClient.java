@@ -12,8 +12,8 @@ import io.kvasir.proto.internal.v1.Update;
 import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.KeyWrite;
+import io.kvasir.routing.execute.KeyWriteOutcome;
 import io.kvasir.routing.execute.ReadOutcome;
-import io.kvasir.routing.execute.WriteOutcome;
 import io.kvasir.routing.execute.step.StepPart;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.TransactionOutcome;
@@ -208,8 +208,8 @@ final class TransactingClient {
         return router.call(deadline -> router.core.execution().write(write, deadline))
                 .thenApply(outcomes ->
                         switch (outcomes.map(List::getFirst).orElse(null)) {
-                            case WriteOutcome.Done _ -> Ending.COMMITTED;
-                            case WriteOutcome.Failed(var failure)
+                            case KeyWriteOutcome.Done _ -> Ending.COMMITTED;
+                            case KeyWriteOutcome.Failed(var failure)
                                     when failure.code().effect() != ErrorCode.Effect.UNKNOWN ->
                                     Ending.ABORTED;
                             case null, default -> Ending.UNKNOWN;

@@ -2,7 +2,7 @@ package io.kvasir.replication.ratis;
 
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.leader.StreamLogAppender;
-import io.kvasir.replication.ratis.transport.HeartbeatService;
+import io.kvasir.replication.ratis.transport.CoalescedHeartbeats;
 import io.kvasir.replication.ratis.transport.PeerChannels;
 import java.util.Collection;
 import java.util.HashMap;
@@ -81,7 +81,7 @@ final class HeartbeatCoalescer implements AutoCloseable {
         peer.usedNanos = nowNanos;
         var message = messages.computeIfAbsent(peer, _ -> new LinkedHashMap<>());
         AppendEntriesRequestProto heartbeat =
-                peer.isReady(nowNanos) && message.size() < HeartbeatService.HEARTBEATS_MAX
+                peer.isReady(nowNanos) && message.size() < CoalescedHeartbeats.HEARTBEATS_MAX
                         ? appender.takeHeartbeat(aheadMillis)
                         : null;
         if (heartbeat != null) {
@@ -136,7 +136,7 @@ final class HeartbeatCoalescer implements AutoCloseable {
             metrics.heartbeatsSent(message.size());
             var call =
                     channel.newCall(
-                            HeartbeatService.METHOD,
+                            CoalescedHeartbeats.METHOD,
                             CallOptions.DEFAULT.withDeadlineAfter(
                                     responseTimeoutNanos, TimeUnit.NANOSECONDS));
             ClientCalls.asyncUnaryCall(

@@ -5,9 +5,9 @@ import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.read.Promises;
 import io.kvasir.replication.ratis.read.TermService;
 import io.kvasir.replication.ratis.transport.AppendService;
+import io.kvasir.replication.ratis.transport.CoalescedHeartbeats;
 import io.kvasir.replication.ratis.transport.DiskSignal;
 import io.kvasir.replication.ratis.transport.GroupGate;
-import io.kvasir.replication.ratis.transport.HeartbeatService;
 import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import io.kvasir.replication.ratis.transport.PeerChannels;
 import io.kvasir.replication.ratis.transport.SnapshotNotifications;
@@ -57,7 +57,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final PeerChannels channels;
     private final Executor calls;
     private final NonBlockingAppends nonBlocking;
-    private final HeartbeatService heartbeats;
+    private final CoalescedHeartbeats heartbeats;
     private final AppendService appends;
     private final TermService terms;
     private final VoteService votes;
@@ -83,7 +83,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         this.isOpening = isOpening;
         this.gate = gate;
         this.heartbeats =
-                new HeartbeatService(
+                new CoalescedHeartbeats(
                         request -> rejection(request) == null,
                         gate,
                         server,
@@ -143,7 +143,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String service = call.getMethodDescriptor().getServiceName();
-        if (HeartbeatService.NAME.equals(service)
+        if (CoalescedHeartbeats.NAME.equals(service)
                 || AppendService.NAME.equals(service)
                 || TermService.NAME.equals(service)) {
             return next.startCall(new DiskSignal<>(call, disk), headers);

@@ -20,9 +20,9 @@ import io.kvasir.replication.ratis.leader.LeadershipTracker;
 import io.kvasir.replication.ratis.leader.PendingAppends;
 import io.kvasir.replication.ratis.leader.Quorum;
 import io.kvasir.replication.ratis.leader.Watchdog;
-import io.kvasir.replication.ratis.read.Lease;
 import io.kvasir.replication.ratis.read.ReadIndex;
 import io.kvasir.replication.ratis.read.ReadIndexQueries;
+import io.kvasir.replication.ratis.read.ReadLease;
 import io.kvasir.replication.ratis.storage.ApplyBacklog;
 import io.kvasir.replication.ratis.storage.GroupFiles.Phase;
 import io.kvasir.replication.ratis.storage.LogTail;
@@ -63,7 +63,7 @@ final class RatisLog implements ReplicatedLog {
     private final PendingAppends pending;
     private final LeadershipTracker leadership;
     private final FollowerTaps followers;
-    private final Lease lease;
+    private final ReadLease lease;
     private final ReadIndexQueries queries;
     private final ReadIndex barrier;
     private final CommitIndex commitIndex;
@@ -107,7 +107,7 @@ final class RatisLog implements ReplicatedLog {
                         context.reader(),
                         context.entries());
         this.commitIndex = new CommitIndex(self, followers);
-        this.lease = new Lease(self, config.leases());
+        this.lease = new ReadLease(self, config.leases());
         this.queries = new ReadIndexQueries(raftGroup, self, followers, context.terms(), lease);
         this.flush =
                 new FlushSchedule(

@@ -8,7 +8,7 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.convert.RatisNames;
-import io.kvasir.replication.ratis.read.Lease;
+import io.kvasir.replication.ratis.read.ReadLease;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,8 +37,8 @@ final class LeasesIT {
     private static long awaitLease(TestCluster.Node leader) {
         long[] begun = new long[1];
         await().atMost(TestCluster.LONG)
-                .pollDelay(Duration.ofNanos(Lease.NANOS))
-                .pollInterval(Duration.ofNanos(Lease.NANOS))
+                .pollDelay(Duration.ofNanos(ReadLease.NANOS))
+                .pollInterval(Duration.ofNanos(ReadLease.NANOS))
                 .until(() -> {
                     begun[0] = System.nanoTime();
                     var _ = result(leader.log.readBarrier());
@@ -67,7 +67,7 @@ final class LeasesIT {
 
             assertThat(voter.votesFor(leader.id, 9, new LogPosition(8, 99))).isTrue();
 
-            assertThat(System.nanoTime() - begun).isGreaterThan(Lease.NANOS);
+            assertThat(System.nanoTime() - begun).isGreaterThan(ReadLease.NANOS);
             assertThat(passesAtOnce(leader)).isFalse();
         }
     }
@@ -84,7 +84,7 @@ final class LeasesIT {
                     next.server.raft().getDivision(RatisNames.group(cluster.group)));
 
             assertThat(cluster.leaderExcept(leader)).isSameAs(next);
-            assertThat(System.nanoTime() - begun).isGreaterThan(Lease.NANOS);
+            assertThat(System.nanoTime() - begun).isGreaterThan(ReadLease.NANOS);
         }
     }
 
@@ -102,7 +102,7 @@ final class LeasesIT {
                                 .until(() ->
                                         followers.stream()
                                                 .noneMatch(each -> hasPromised(cluster, each)));
-                        return System.nanoTime() - begun < Lease.NANOS;
+                        return System.nanoTime() - begun < ReadLease.NANOS;
                     });
             var _ = awaitLease(leader);
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.transport.AppendService;
-import io.kvasir.replication.ratis.transport.HeartbeatService;
+import io.kvasir.replication.ratis.transport.CoalescedHeartbeats;
 import io.kvasir.replication.ratis.transport.Numbered;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -191,7 +191,7 @@ final class PeerGuardIT {
                         List<AppendEntriesReplyProto> replies =
                                 ClientCalls.blockingUnaryCall(
                                         channel,
-                                        HeartbeatService.METHOD,
+                                        CoalescedHeartbeats.METHOD,
                                         CallOptions.DEFAULT,
                                         List.of(gone, late, entry));
                         assertThat(replies)

@@ -15,12 +15,12 @@ import java.util.concurrent.CompletableFuture;
 /// A check that the control plane's leader understands a table request. During a rolling upgrade, a
 /// leader of the previous release would ignore newer settings and report success.
 final class LeaderBuildCheck {
-    private final ControlPlane controlPlane;
+    private final ControlPlaneClient controlPlane;
 
     /// A level that needs no check: at first the previous release's, then the cluster's.
     private volatile Level supported = Level.STREAMS;
 
-    LeaderBuildCheck(ControlPlane controlPlane) {
+    LeaderBuildCheck(ControlPlaneClient controlPlane) {
         this.controlPlane = controlPlane;
     }
 

@@ -30,14 +30,14 @@ public final class TableCatalog {
     private static final long ABSENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MapCache cache;
-    private final ControlPlane controlPlane;
+    private final ControlPlaneClient controlPlane;
     private final LeaderBuildCheck leaderBuild;
     private final LongSupplier nanoTime;
     private final ConcurrentHashMap<TableName, CompletableFuture<Table>> lookups =
             new ConcurrentHashMap<>();
     private final ConcurrentHashMap<TableName, Long> absentUntil = new ConcurrentHashMap<>();
 
-    public TableCatalog(MapCache cache, ControlPlane controlPlane, LongSupplier nanoTime) {
+    public TableCatalog(MapCache cache, ControlPlaneClient controlPlane, LongSupplier nanoTime) {
         this.cache = cache;
         this.controlPlane = controlPlane;
         this.leaderBuild = new LeaderBuildCheck(controlPlane);

@@ -53,17 +53,17 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
 
     private final Execution execution;
     private final List<KeyWrite> writes;
-    private final WriteOutcome[] outcomes;
-    private final CompletableFuture<List<WriteOutcome>> result = new CompletableFuture<>();
+    private final KeyWriteOutcome[] outcomes;
+    private final CompletableFuture<List<KeyWriteOutcome>> result = new CompletableFuture<>();
 
     WriteRun(Execution execution, List<KeyWrite> writes, Deadline deadline) {
         super(execution, deadline);
         this.execution = execution;
         this.writes = writes;
-        this.outcomes = new WriteOutcome[writes.size()];
+        this.outcomes = new KeyWriteOutcome[writes.size()];
     }
 
-    CompletableFuture<List<WriteOutcome>> run() {
+    CompletableFuture<List<KeyWriteOutcome>> run() {
         List<Write> pending = new ArrayList<>(writes.size());
         for (int i = 0; i < writes.size(); i++) {
             pending.add(new Write(i, writes.get(i)));
@@ -108,7 +108,7 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
             if (!result.hasError()) {
                 SessionToken session =
                         SessionToken.of(partition.id(), partition.epoch(), reply.getAppliedIndex());
-                end(write, new WriteOutcome.Done(result, session));
+                end(write, new KeyWriteOutcome.Done(result, session));
                 continue;
             }
             RequestFailure failure = failure(result);
@@ -134,7 +134,7 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
     protected void fail(Write write, RequestFailure failure) {
         end(
                 write,
-                new WriteOutcome.Failed(
+                new KeyWriteOutcome.Failed(
                         RetrySchedule.exhausted(RetryRules.last(failure, write.mayHaveHadEffect))));
     }
 
@@ -143,7 +143,7 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
         result.complete(Arrays.asList(outcomes));
     }
 
-    private void end(Write write, WriteOutcome outcome) {
+    private void end(Write write, KeyWriteOutcome outcome) {
         if (outcomes[write.index] == null) {
             outcomes[write.index] = outcome;
             ended();

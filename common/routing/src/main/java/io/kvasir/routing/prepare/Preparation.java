@@ -134,7 +134,7 @@ public final class Preparation {
             bound.requireKeysUntouched(table);
             check.accept(bound);
             update.setExpression(
-                    Placeholders.expression(request.update(), options.substitutions()));
+                    ExpressionEncoder.expression(request.update(), options.substitutions()));
         }
         bindCondition(table, options, substitutions);
         substitutions.requireAllUsed();
@@ -222,7 +222,7 @@ public final class Preparation {
             return Optional.empty();
         }
         expressions.projection(text).bind(substitutions).requireScalarKeys(table);
-        return Optional.of(Placeholders.projection(text, placeholders));
+        return Optional.of(ExpressionEncoder.projection(text, placeholders));
     }
 
     ExpressionCache expressions() {
@@ -267,7 +267,7 @@ public final class Preparation {
                                 });
         if (!options.condition().isEmpty()) {
             operation.setCondition(
-                    Placeholders.expression(options.condition(), options.substitutions()));
+                    ExpressionEncoder.expression(options.condition(), options.substitutions()));
         }
         return operation;
     }

@@ -9,7 +9,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.TransactActionResult;
 import io.kvasir.proto.internal.v1.TransactResponse;
-import io.kvasir.routing.execute.step.LockedKey;
+import io.kvasir.routing.execute.step.PreparedKey;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.request.TransactionOutcome.ActionSizes;
 import io.kvasir.routing.request.TransactionOutcome.Canceled;
@@ -119,13 +119,13 @@ record ActionResponses(List<StepOutcome> outcomes) {
     }
 
     /// The locks that were taken, or may have been.
-    List<LockedKey> locks(Transaction transaction) {
-        List<LockedKey> locks = new ArrayList<>();
+    List<PreparedKey> locks(Transaction transaction) {
+        List<PreparedKey> locks = new ArrayList<>();
         for (int i = 0; i < outcomes.size(); i++) {
             long version =
                     result(outcomes.get(i)).map(TransactActionResult::getLockVersion).orElse(0L);
             if (isAccepted(outcomes.get(i)) || outcomes.get(i) instanceof StepOutcome.Failed) {
-                locks.add(new LockedKey(transaction.parts().get(i).key(), version));
+                locks.add(new PreparedKey(transaction.parts().get(i).key(), version));
             }
         }
         return locks;

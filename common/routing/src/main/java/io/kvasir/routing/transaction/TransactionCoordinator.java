@@ -7,7 +7,7 @@ import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactionId;
-import io.kvasir.routing.execute.step.LockedKey;
+import io.kvasir.routing.execute.step.PreparedKey;
 import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.StepPart;
@@ -149,7 +149,7 @@ public final class TransactionCoordinator {
         StepOutcome begun = outcomes.getFirst().getFirst();
         Optional<TransactRecord> record = TransactionRecovery.record(begun);
         if (record.isPresent() && !TransactionRecovery.isOf(record.get(), id)) {
-            List<LockedKey> locks = phase.add(outcomes.getLast()).locks(state.transaction());
+            List<PreparedKey> locks = phase.add(outcomes.getLast()).locks(state.transaction());
             return TransactionRecovery.release(id, locks, Within.CLEAN_UP)
                     .then(released -> afterEarlier(state.certain(), id, record.get()));
         }
@@ -160,7 +160,7 @@ public final class TransactionCoordinator {
                         ? phase.after(outcomes.getLast(), ActionResponses.hasCommitStep(begun))
                         : new Done<>(phase.add(outcomes.getLast()));
         return rounds.then(responses -> {
-            List<LockedKey> locks = responses.locks(state.transaction());
+            List<PreparedKey> locks = responses.locks(state.transaction());
             if (!pending || !responses.areAccepted()) {
                 return new Protocol.First<>(
                         TransactionRecovery.abort(id, locks),
@@ -207,7 +207,7 @@ public final class TransactionCoordinator {
     }
 
     private Protocol<TransactionOutcome> commit(
-            CoordinatorState state, TransactionId id, PreparePhase phase, List<LockedKey> locks) {
+            CoordinatorState state, TransactionId id, PreparePhase phase, List<PreparedKey> locks) {
         List<StepPart> rest = phase.rest();
         Step step =
                 rest.isEmpty()
@@ -238,7 +238,7 @@ public final class TransactionCoordinator {
     private Protocol<TransactionOutcome> undecided(
             CoordinatorState state,
             TransactionId id,
-            List<LockedKey> locks,
+            List<PreparedKey> locks,
             ActionResponses responses,
             StepOutcome.Failed failed) {
         RequestFailure failure = failed.failure();

@@ -5,7 +5,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactionId;
 import io.kvasir.routing.execute.call.LockSettler.Settlement;
-import io.kvasir.routing.execute.step.LockedKey;
+import io.kvasir.routing.execute.step.PreparedKey;
 import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.transaction.Protocol.Done;
@@ -41,7 +41,7 @@ public final class TransactionRecovery {
     ///
     /// @param locked an item that the attempt is known to have locked, if any
     public static Protocol<Recovery> recover(TransactionId id, Optional<Bytes> locked) {
-        List<LockedKey> seen = locked.map(key -> List.of(new LockedKey(key, 0))).orElse(List.of());
+        List<PreparedKey> seen = locked.map(key -> List.of(new PreparedKey(key, 0))).orElse(List.of());
         return Protocol.send(new Step.Decide(id, false, seen), Within.DEADLINE)
                 .then(outcomes ->
                         record(outcomes.getFirst())
@@ -73,7 +73,7 @@ public final class TransactionRecovery {
                         .filter(record -> record.getState() == TransactRecord.State.COMMITTED);
         return committed.isEmpty()
                 ? new Done<>(Settlement.HIDE_NOTHING)
-                : carryOut(id, committed.get(), List.of(new LockedKey(locked, 0)), Within.DEADLINE)
+                : carryOut(id, committed.get(), List.of(new PreparedKey(locked, 0)), Within.DEADLINE)
                         .then(carriedOut ->
                                 new Done<>(
                                         carriedOut
@@ -85,13 +85,13 @@ public final class TransactionRecovery {
     ///
     /// @param seen locks of the attempt in addition to those in the record
     static Protocol<Boolean> carryOut(
-            TransactionId id, TransactRecord record, List<LockedKey> seen, Within within) {
+            TransactionId id, TransactRecord record, List<PreparedKey> seen, Within within) {
         boolean ours = isOf(record, id);
-        List<LockedKey> locks = new ArrayList<>();
+        List<PreparedKey> locks = new ArrayList<>();
         if (ours && !record.getFinished()) {
             locks.addAll(locks(record));
         }
-        for (LockedKey lock : seen) {
+        for (PreparedKey lock : seen) {
             if (locks.stream().noneMatch(known -> known.key().equals(lock.key()))) {
                 locks.add(lock);
             }
@@ -108,7 +108,7 @@ public final class TransactionRecovery {
 
     /// Aborts an attempt that its coordinator knows can never commit, so the locks need not wait
     /// for the record. Recovery finishes whatever an unresponsive partition leaves undone.
-    static Protocol<Boolean> abort(TransactionId id, List<LockedKey> locks) {
+    static Protocol<Boolean> abort(TransactionId id, List<PreparedKey> locks) {
         Step decide = new Step.Decide(id, false, locks);
         return new Protocol.Send<>(
                 locks.isEmpty()
@@ -125,7 +125,7 @@ public final class TransactionRecovery {
     }
 
     /// Releases the locks of an uncommitted attempt, leaving its items unchanged.
-    static Protocol<Boolean> release(TransactionId id, List<LockedKey> locks, Within within) {
+    static Protocol<Boolean> release(TransactionId id, List<PreparedKey> locks, Within within) {
         return resolve(new Step.Resolve(id, false, locks, 0), within);
     }
 
@@ -146,9 +146,9 @@ public final class TransactionRecovery {
                 .then(outcomes -> new Done<>(outcomes.getFirst() instanceof StepOutcome.Responded));
     }
 
-    static List<LockedKey> locks(TransactRecord record) {
+    static List<PreparedKey> locks(TransactRecord record) {
         return record.getLocksList().stream()
-                .map(lock -> new LockedKey(ItemCodec.fromWire(lock.getKey()), lock.getVersion()))
+                .map(lock -> new PreparedKey(ItemCodec.fromWire(lock.getKey()), lock.getVersion()))
                 .toList();
     }
 

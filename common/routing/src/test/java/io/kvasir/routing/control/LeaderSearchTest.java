@@ -95,8 +95,8 @@ class LeaderSearchTest {
     }
 
     private String request(boolean write, String... addresses) {
-        ControlPlane controlPlane =
-                new ControlPlane(
+        ControlPlaneClient controlPlane =
+                new ControlPlaneClient(
                         List.of(addresses),
                         address -> RoutingCore.channel(address).build(),
                         new Backoff(Duration.ofMillis(1), Duration.ofMillis(10)),

@@ -257,8 +257,8 @@ class RetryLoopTest {
     private ErrorCode write(String token) {
         var operation = WriteOperation.newBuilder().setKey(ItemCodec.toWire(KEY));
         KeyWrite write = new KeyWrite(KEY, operation.setClientRequestToken(token).build());
-        WriteOutcome outcome = execution.write(List.of(write), deadline).join().getFirst();
-        return ((WriteOutcome.Failed) outcome).failure().code();
+        KeyWriteOutcome outcome = execution.write(List.of(write), deadline).join().getFirst();
+        return ((KeyWriteOutcome.Failed) outcome).failure().code();
     }
 
     private StepOutcome.Failed step() {

@@ -16,7 +16,7 @@ import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactResponse;
 import io.kvasir.proto.internal.v1.TransactionId;
 import io.kvasir.routing.execute.call.LockSettler.Settlement;
-import io.kvasir.routing.execute.step.LockedKey;
+import io.kvasir.routing.execute.step.PreparedKey;
 import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.StepPart;
@@ -190,7 +190,7 @@ class TransactionProtocolTest {
         assertInstanceOf(Committed.class, outcome);
         Step.Resolve resolve = assertInstanceOf(Step.Resolve.class, requested.get(1));
         assertTrue(resolve.commit());
-        assertEquals(List.of(new LockedKey(HIGH, 5)), resolve.locks());
+        assertEquals(List.of(new PreparedKey(HIGH, 5)), resolve.locks());
         assertEquals(committed.getAttempt(), resolve.transaction().getAttempt());
     }
 
@@ -272,7 +272,7 @@ class TransactionProtocolTest {
                                 step instanceof Step.Resolve resolve
                                         && !resolve.commit()
                                         && resolve.locks()
-                                                .equals(List.of(new LockedKey(HIGH, 5)))));
+                                                .equals(List.of(new PreparedKey(HIGH, 5)))));
     }
 
     /// Item sizes are unknown at this step, so a batch could exceed a log entry and never arrive.
@@ -282,7 +282,7 @@ class TransactionProtocolTest {
                 new Step.Resolve(
                         TransactionId.getDefaultInstance(),
                         true,
-                        List.of(new LockedKey(LOW, 1), new LockedKey(HIGH, 1)),
+                        List.of(new PreparedKey(LOW, 1), new PreparedKey(HIGH, 1)),
                         0);
         assertTrue(carryingOut.parts().stream().allMatch(part -> part.bytes() > 800 * 1024));
     }

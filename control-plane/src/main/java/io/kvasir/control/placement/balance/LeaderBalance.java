@@ -1,9 +1,9 @@
 package io.kvasir.control.placement.balance;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.NodeId;
@@ -119,7 +119,7 @@ public final class LeaderBalance {
 
     private void move(PartitionEntry entry, NodeId from, NodeId to) {
         draft.add(
-                new Action(
+                new PlannedCommand(
                         new Command.PreferLeader(entry.id(), to),
                         "node "
                                 + from

@@ -1,10 +1,10 @@
 package io.kvasir.control.placement.balance;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
@@ -178,6 +178,6 @@ public final class LeaderLoadBalance {
     }
 
     private void prefer(PartitionView seen, NodeId node, String reason) {
-        draft.add(new Action(new Command.PreferLeader(seen.id(), node), reason));
+        draft.add(new PlannedCommand(new Command.PreferLeader(seen.id(), node), reason));
     }
 }

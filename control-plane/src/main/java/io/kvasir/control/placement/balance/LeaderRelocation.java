@@ -1,11 +1,11 @@
 package io.kvasir.control.placement.balance;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.model.cluster.NodeId;
 import java.util.Comparator;
 import java.util.List;
@@ -118,7 +118,7 @@ public final class LeaderRelocation {
         NodeId giver = from.node.id();
         NodeId receiver = to.node.id();
         draft.add(
-                new Action(
+                new PlannedCommand(
                         Moves.balancing(overview, seen.entry(), giver, to.node),
                         "node "
                                 + giver

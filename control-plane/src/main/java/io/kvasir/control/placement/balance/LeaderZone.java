@@ -1,9 +1,9 @@
 package io.kvasir.control.placement.balance;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
@@ -34,7 +34,7 @@ public final class LeaderZone {
                         .min(Comparator.comparingInt(counts::of))
                         .ifPresent(to ->
                                 draft.add(
-                                        new Action(
+                                        new PlannedCommand(
                                                 new Command.PreferLeader(seen.id(), to),
                                                 "node " + to + " is in the leader zone " + zone)));
             }

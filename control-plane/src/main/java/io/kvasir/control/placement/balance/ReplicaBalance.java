@@ -1,11 +1,11 @@
 package io.kvasir.control.placement.balance;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -142,7 +142,7 @@ public final class ReplicaBalance {
 
     private void move(PartitionView seen, NodeUsage from, NodeUsage to) {
         draft.add(
-                new Action(
+                new PlannedCommand(
                         Moves.balancing(overview, seen.entry(), from.node.id(), to.node),
                         "node "
                                 + from.node.id()

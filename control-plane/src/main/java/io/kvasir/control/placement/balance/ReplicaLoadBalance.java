@@ -1,11 +1,11 @@
 package io.kvasir.control.placement.balance;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -189,7 +189,7 @@ public final class ReplicaLoadBalance {
 
     private void move(PartitionView seen, NodeUsage from, NodeUsage to, String reason) {
         draft.add(
-                new Action(
+                new PlannedCommand(
                         Moves.balancing(overview, seen.entry(), from.node.id(), to.node), reason));
         moves.add(seen.entry(), to.node.id());
         from.give(ProjectedUsage.weight(seen), limits.replicaHeat(seen), to);

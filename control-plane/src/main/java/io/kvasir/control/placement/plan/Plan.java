@@ -9,7 +9,7 @@ import java.util.List;
 /// @param underReplicated partitions with too few caught-up replicas
 /// @param splitThresholdBytes the size at which partitions split; `Long.MAX_VALUE` for never
 public record Plan(
-        List<Action> actions,
+        List<PlannedCommand> actions,
         List<Rejection> rejections,
         long examined,
         int underReplicated,
@@ -26,7 +26,7 @@ public record Plan(
         private static final int REJECTIONS_MAX = 1_000;
 
         private final int actionsMax;
-        private final List<Action> actions = new ArrayList<>();
+        private final List<PlannedCommand> actions = new ArrayList<>();
         private final List<Rejection> rejections = new ArrayList<>();
         private long examined;
         private int underReplicated;
@@ -49,7 +49,7 @@ public record Plan(
             return !actions.isEmpty();
         }
 
-        public void add(Action action) {
+        public void add(PlannedCommand action) {
             actions.add(action);
         }
 

@@ -1,13 +1,13 @@
 package io.kvasir.control.placement.repair;
 
 import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.placement.plan.Targets;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.Node;
@@ -117,7 +117,7 @@ public final class NodeEvacuation {
                             + " is ready to receive it");
             return;
         }
-        draft.add(new Action(Moves.replacing(entry, from, to.get()), reason));
+        draft.add(new PlannedCommand(Moves.replacing(entry, from, to.get()), reason));
         moves.add(entry, to.get().id());
         overview.given(to.get().id(), entry);
     }

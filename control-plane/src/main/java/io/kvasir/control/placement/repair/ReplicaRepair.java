@@ -2,12 +2,12 @@ package io.kvasir.control.placement.repair;
 
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.placement.plan.Targets;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
@@ -152,7 +152,7 @@ public final class ReplicaRepair {
             return;
         }
         draft.add(
-                new Action(
+                new PlannedCommand(
                         new Command.ChangeReplicas(
                                 entry.id(), entry.replicas(), left, preferred(entry, left)),
                         reason));
@@ -212,7 +212,7 @@ public final class ReplicaRepair {
             moves.add(entry, node.id());
         }
         draft.add(
-                new Action(
+                new PlannedCommand(
                         new Command.ChangeReplicas(
                                 entry.id(), entry.replicas(), grown, entry.preferredLeader()),
                         entry.replicas().size()

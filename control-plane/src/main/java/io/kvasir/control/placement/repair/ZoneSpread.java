@@ -1,10 +1,10 @@
 package io.kvasir.control.placement.repair;
 
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.placement.plan.Targets;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.Node;
@@ -70,7 +70,7 @@ public final class ZoneSpread {
             return;
         }
         draft.add(
-                new Action(
+                new PlannedCommand(
                         Moves.replacing(entry, from.node(), to.get()),
                         "zone "
                                 + overview.zone(from.node())

@@ -2,13 +2,13 @@ package io.kvasir.control.placement.split;
 
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.placement.plan.Saturation;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.MergeEntry;
@@ -72,7 +72,7 @@ public final class MergePlanner {
             boolean late = ageOf(merge.orderedAt()).compareTo(TIME_MAX) > 0;
             if (late && !merge.abandoned() && !draft.isFull()) {
                 draft.add(
-                        new Action(
+                        new PlannedCommand(
                                 new Command.AbandonMerge(merge.left(), merge.leftEpoch()),
                                 merge.left()
                                         + " has not merged with "
@@ -186,7 +186,7 @@ public final class MergePlanner {
                         + " bytes, and the load is low on both it and "
                         + left.id();
         draft.add(
-                new Action(
+                new PlannedCommand(
                         new Command.MergePartitions(
                                 left.id(),
                                 right.id(),

@@ -3,11 +3,11 @@ package io.kvasir.control.placement.split;
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.placement.plan.Action;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.placement.plan.Saturation;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
@@ -93,7 +93,7 @@ public final class SplitPlanner {
         splitting.add(group.leader());
         capacity.take(entry);
         draft.add(
-                new Action(
+                new PlannedCommand(
                         new Command.SplitPartition(
                                 entry.id(),
                                 cause.at(),

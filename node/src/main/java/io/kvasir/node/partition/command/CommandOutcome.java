@@ -1,5 +1,5 @@
 package io.kvasir.node.partition.command;
 
-/// The outcome of a `Command`.
+/// The outcome of a `LeaderCommand`.
 public sealed interface CommandOutcome
         permits WriteOutcome, TransactionResult, FeedStep.Applied, LoadCommand.Loaded {}

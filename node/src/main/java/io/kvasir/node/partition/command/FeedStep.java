@@ -22,7 +22,7 @@ public record FeedStep(
         long number,
         List<IndexEntry> puts,
         List<Bytes> deletes)
-        implements Command {
+        implements LeaderCommand {
     public FeedStep {
         puts = List.copyOf(puts);
         deletes = List.copyOf(deletes);

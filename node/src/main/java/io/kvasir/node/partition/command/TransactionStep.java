@@ -9,7 +9,7 @@ import java.util.List;
 
 /// One step of a transaction on one partition. Each step is idempotent and commits in one log
 /// entry.
-public sealed interface TransactionStep extends Command {
+public sealed interface TransactionStep extends LeaderCommand {
     TransactionId transaction();
 
     @Override

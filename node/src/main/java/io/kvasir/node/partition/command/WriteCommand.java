@@ -25,7 +25,7 @@ public record WriteCommand(
         boolean itemOnConditionFailure,
         boolean blind,
         boolean withExpired)
-        implements Command {
+        implements LeaderCommand {
 
     /// Creates a write that is not blind and does not see expired items.
     public WriteCommand(

@@ -1,9 +1,9 @@
 package io.kvasir.node.partition.evaluation;
 
 import io.kvasir.node.partition.KnownTables;
-import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
+import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
@@ -24,7 +24,7 @@ public final class Commands {
         }
     }
 
-    public static Result evaluate(Command command, EvaluationContext context) {
+    public static Result evaluate(LeaderCommand command, EvaluationContext context) {
         return switch (command) {
             case WriteCommand write -> {
                 WriteEvaluator.Evaluation evaluation = WriteEvaluator.evaluate(write, context);
@@ -44,7 +44,7 @@ public final class Commands {
     ///
     /// @param ttlSeconds the time for TTL, since 1970; 0 if unknown
     public static Result evaluateWithRules(
-            Command command, EvaluationContext context, long ttlSeconds) {
+            LeaderCommand command, EvaluationContext context, long ttlSeconds) {
         KnownTables tables = context.tables();
         if (tables.rules().isEmpty()) {
             return evaluate(command, context);

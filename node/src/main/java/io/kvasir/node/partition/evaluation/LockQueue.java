@@ -1,7 +1,7 @@
 package io.kvasir.node.partition.evaluation;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.node.partition.command.Command;
+import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.command.TransactionResult;
 import io.kvasir.node.partition.command.TransactionResult.ActionResult;
 import io.kvasir.node.partition.command.TransactionStep;
@@ -46,7 +46,7 @@ public final class LockQueue<T> {
     ///
     /// @return whether it waits; the caller must then discard the evaluation
     public boolean offer(
-            T operation, Command command, Commands.Result evaluation, long untilNanos) {
+            T operation, LeaderCommand command, Commands.Result evaluation, long untilNanos) {
         List<ActionResult> results =
                 switch (evaluation.outcome()) {
                     case WriteOutcome.Conflicted lock ->

@@ -7,7 +7,7 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.BulkRules;
 import io.kvasir.node.partition.PartitionState;
-import io.kvasir.node.partition.command.Command;
+import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.command.WriteOutcome.Failed;
 import io.kvasir.node.partition.format.HybridTime;
@@ -25,7 +25,7 @@ public final class WriteAdmission {
     /// Returns the failure of a command that must not be evaluated, or null if it may be.
     ///
     /// @param nowMs the cluster time
-    public static @Nullable Failed rejection(Command command, PartitionState state, long nowMs) {
+    public static @Nullable Failed rejection(LeaderCommand command, PartitionState state, long nowMs) {
         for (Bytes key : command.keys()) {
             if (!state.range().contains(key)) {
                 return Failed.of(
@@ -47,7 +47,7 @@ public final class WriteAdmission {
     }
 
     private static @Nullable Failed byTable(
-            Command command, PartitionState state, KeyspaceId table, long nowMs) {
+            LeaderCommand command, PartitionState state, KeyspaceId table, long nowMs) {
         BulkRules rules = state.tables().bulk(table);
         WriteMode mode = rules.writeMode();
         if (state.isDropped(table) || mode == WriteMode.WRITE_MODE_FROZEN) {

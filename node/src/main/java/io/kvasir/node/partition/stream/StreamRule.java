@@ -11,23 +11,23 @@ import java.util.Optional;
 /// @param ended whether the stream has stopped recording changes
 /// @param shards parents first; may be stale for keys that another partition owns
 public record StreamRule(
-        int number, StreamView view, int retentionHours, boolean ended, List<Shard> shards) {
+        int number, StreamView view, int retentionHours, boolean ended, List<ShardSpan> shards) {
     private static final String WIRE_PREFIX = "STREAM_";
 
     public StreamRule {
         shards = List.copyOf(shards);
     }
 
-    public StreamRule with(List<Shard> other) {
+    public StreamRule with(List<ShardSpan> other) {
         return new StreamRule(number, view, retentionHours, ended, other);
     }
 
-    public Optional<Shard> shard(String id) {
+    public Optional<ShardSpan> shard(String id) {
         return shards.stream().filter(shard -> shard.id().equals(id)).findFirst();
     }
 
     /// Returns the shards that overlap a range of global keys.
-    public List<Shard> shardsOf(KeyRange owned) {
+    public List<ShardSpan> shardsOf(KeyRange owned) {
         return shards.stream().filter(shard -> shard.range().overlaps(owned)).toList();
     }
 
@@ -37,7 +37,7 @@ public record StreamRule(
                 StreamView.valueOf(wire.getView().name().substring(WIRE_PREFIX.length())),
                 wire.getRetentionHours(),
                 wire.getEnded(),
-                wire.getShardsList().stream().map(Shard::fromWire).toList());
+                wire.getShardsList().stream().map(ShardSpan::fromWire).toList());
     }
 
     public io.kvasir.proto.internal.v1.StreamRule toWire() {
@@ -46,7 +46,7 @@ public record StreamRule(
                 .setView(io.kvasir.proto.v1.StreamView.valueOf(WIRE_PREFIX + view.name()))
                 .setRetentionHours(retentionHours)
                 .setEnded(ended)
-                .addAllShards(shards.stream().map(Shard::toWire).toList())
+                .addAllShards(shards.stream().map(ShardSpan::toWire).toList())
                 .build();
     }
 }

@@ -179,7 +179,7 @@ final class RocksPartitionStore implements PartitionStore {
     public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
         Generation generation = acquire();
         try {
-            return new RangeScan(database, generation, range, direction, tier, visitor).run(null);
+            return new ColumnFamilyScan(database, generation, range, direction, tier, visitor).run(null);
         } catch (RocksDBException e) {
             throw failure("scan", e);
         } finally {
@@ -222,7 +222,7 @@ final class RocksPartitionStore implements PartitionStore {
         @Override
         public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
             try {
-                return new RangeScan(database, generation, range, direction, tier, visitor)
+                return new ColumnFamilyScan(database, generation, range, direction, tier, visitor)
                         .run(view);
             } catch (RocksDBException e) {
                 throw failure("scan", e);

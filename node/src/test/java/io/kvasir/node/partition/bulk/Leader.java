@@ -14,8 +14,8 @@ import io.kvasir.node.partition.BulkRules;
 import io.kvasir.node.partition.MemoryReplica;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
-import io.kvasir.node.partition.command.Command;
 import io.kvasir.node.partition.command.CommandOutcome;
+import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
@@ -112,7 +112,7 @@ final class Leader {
                         state, TABLE, new TableRules(version, Optional.empty()).with(bulk)));
     }
 
-    CommandOutcome run(Command command) {
+    CommandOutcome run(LeaderCommand command) {
         WriteOutcome rejection = WriteAdmission.rejection(command, replica.state, nowMs);
         if (rejection != null) {
             return rejection;
@@ -128,7 +128,7 @@ final class Leader {
         return result.outcome();
     }
 
-    ErrorCode failure(Command command) {
+    ErrorCode failure(LeaderCommand command) {
         return ((WriteOutcome.Failed) run(command)).code();
     }
 

@@ -77,7 +77,7 @@ enum ComparisonOperator {
     }
 
     /// The condition on one attribute as an expression.
-    String expression(String attribute, List<AttributeValue> arguments, Placeholders to) {
+    String expression(String attribute, List<AttributeValue> arguments, PlaceholderAllocator to) {
         String name = to.name(attribute);
         List<String> values = arguments.stream().map(to::value).toList();
         return switch (this) {

@@ -101,24 +101,24 @@ final class LegacyConditions {
 
     /// Joins the conditions of a validated parameter with the request's `ConditionalOperator`.
     /// Returns an empty string if there are none.
-    static String expression(Structure request, String parameter, Placeholders to) {
+    static String expression(Structure request, String parameter, PlaceholderAllocator to) {
         boolean any = request.text("ConditionalOperator", "AND").equals("OR");
         return String.join(any ? " OR " : " AND ", terms(request, parameter, to));
     }
 
     /// Joins the conditions of a validated parameter with AND.
-    static String conjunction(Structure request, String parameter, Placeholders to) {
+    static String conjunction(Structure request, String parameter, PlaceholderAllocator to) {
         return String.join(" AND ", terms(request, parameter, to));
     }
 
-    private static List<String> terms(Structure request, String parameter, Placeholders to) {
+    private static List<String> terms(Structure request, String parameter, PlaceholderAllocator to) {
         SequencedMap<String, Structure> conditions = request.entries(parameter);
         List<String> terms = new ArrayList<>();
         conditions.forEach((attribute, condition) -> terms.add(term(attribute, condition, to)));
         return terms;
     }
 
-    private static String term(String attribute, Structure condition, Placeholders to) {
+    private static String term(String attribute, Structure condition, PlaceholderAllocator to) {
         List<AttributeValue> arguments = values(inputs(condition));
         if (condition.has("ComparisonOperator")) {
             return operator(condition).expression(attribute, arguments, to);

@@ -9,7 +9,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.AttributeInput;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.validation.Expressions;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import java.util.LinkedHashMap;
@@ -47,8 +47,8 @@ public final class LegacyParameters {
 
     /// Returns the request's expressions, including those translated from legacy parameters.
     /// Validate the legacy parameters first.
-    public static Expressions rewritten(Structure request, Expressions given) {
-        Placeholders to = new Placeholders(given.substitutions());
+    public static ValidatedExpressions rewritten(Structure request, ValidatedExpressions given) {
+        PlaceholderAllocator to = new PlaceholderAllocator(given.substitutions());
         String update = given.update();
         String condition = given.condition();
         String filter = given.filter();
@@ -77,7 +77,7 @@ public final class LegacyParameters {
                             .map(to::name)
                             .collect(Collectors.joining(", "));
         }
-        return new Expressions(
+        return new ValidatedExpressions(
                 update, condition, keyCondition, keys, filter, projection, to.substitutions());
     }
 

@@ -43,7 +43,7 @@ final class LegacyUpdates {
     }
 
     /// Returns all updates as one expression, or an empty string if there are none.
-    static String expression(Structure request, Placeholders to) {
+    static String expression(Structure request, PlaceholderAllocator to) {
         List<String> set = new ArrayList<>();
         List<String> remove = new ArrayList<>();
         List<String> add = new ArrayList<>();
@@ -77,7 +77,7 @@ final class LegacyUpdates {
         return String.join(" ", sections);
     }
 
-    private static String appended(String name, AttributeValue.ListValue list, Placeholders to) {
+    private static String appended(String name, AttributeValue.ListValue list, PlaceholderAllocator to) {
         String none = to.value(new AttributeValue.ListValue(List.of()));
         return name
                 + " = list_append(if_not_exists("

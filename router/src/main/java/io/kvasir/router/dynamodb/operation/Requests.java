@@ -9,7 +9,7 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
-import io.kvasir.router.dynamodb.validation.Expressions;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.routing.request.Consistency;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.ReadOptions;
@@ -30,7 +30,7 @@ public final class Requests {
                 request.flag("ConsistentRead") ? Consistency.STRONG : Consistency.EVENTUAL);
     }
 
-    public static WriteOptions write(Structure request, Expressions expressions) {
+    public static WriteOptions write(Structure request, ValidatedExpressions expressions) {
         return new WriteOptions(
                 expressions.condition(),
                 expressions.substitutions(),

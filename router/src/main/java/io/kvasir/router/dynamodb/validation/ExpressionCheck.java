@@ -29,9 +29,9 @@ public final class ExpressionCheck {
         this.cache = cache;
     }
 
-    public Expressions check(Structure request, Wording wording) {
+    public ValidatedExpressions check(Structure request, Wording wording) {
         if (!hasAny(request)) {
-            return Expressions.NONE;
+            return ValidatedExpressions.NONE;
         }
         Substitutions placeholders = placeholders(request, wording);
         requireNotEmpty(request, ExpressionKind.UPDATE, wording.envelope());
@@ -64,7 +64,7 @@ public final class ExpressionCheck {
         } catch (InvalidArgumentException e) {
             throw DynamoDbException.validation(wording.envelope() + e.getMessage());
         }
-        return new Expressions(
+        return new ValidatedExpressions(
                 orEmpty(update),
                 orEmpty(condition),
                 orEmpty(keys),

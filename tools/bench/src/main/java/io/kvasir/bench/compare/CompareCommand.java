@@ -55,7 +55,7 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Mixin private OutputOptions showing = new OutputOptions();
 
-    @Mixin private ClusterOptions cluster = new ClusterOptions();
+    @Mixin private KvasirOptions cluster = new KvasirOptions();
 
     @Mixin private WorkDirectory directory = new WorkDirectory();
 
@@ -65,7 +65,7 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Plan plan = load.plan();
+        ComparisonPlan plan = load.plan();
         List<Integer> partitions = clusters.partitions();
         if (baseline != null && !targets.contains(baseline)) {
             throw new InvalidArgumentException(

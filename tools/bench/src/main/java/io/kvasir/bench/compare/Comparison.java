@@ -41,7 +41,7 @@ final class Comparison {
     /// Loading more items than these would warm the servers up.
     private static final long COLD_ITEMS_MAX = 10_000;
 
-    private final Plan plan;
+    private final ComparisonPlan plan;
     private final List<Target> targets;
     private final TargetServers servers;
     private final List<Integer> partitions;
@@ -72,7 +72,7 @@ final class Comparison {
     ///   with the first
     /// @param progress receives human-readable progress messages
     Comparison(
-            Plan plan,
+            ComparisonPlan plan,
             List<Target> targets,
             List<Integer> partitions,
             Schedule schedule,
@@ -83,7 +83,7 @@ final class Comparison {
 
     /// @param turn how long a target is measured before the next one on the same servers
     Comparison(
-            Plan plan,
+            ComparisonPlan plan,
             List<Target> targets,
             List<Integer> partitions,
             Schedule schedule,

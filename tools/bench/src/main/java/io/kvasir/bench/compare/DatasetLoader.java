@@ -4,7 +4,7 @@ import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Dataset;
 import io.kvasir.bench.workload.Feature;
-import io.kvasir.bench.workload.Operation;
+import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.time.Duration;
@@ -40,17 +40,17 @@ final class DatasetLoader {
         if (known > 0 && store instanceof KvasirStore kvasir) {
             kvasir.load(known, data.items(), this::value);
         } else {
-            all(known, data.items(), key -> put(new Operation.Put(key, value(key))));
+            all(known, data.items(), key -> put(new StoreOperation.Put(key, value(key))));
         }
         if (known == 0 && workloads.stream().anyMatch(Workload::needsCollections)) {
             int each = data.placesEach();
             all(
                     0,
                     data.collections() * each,
-                    i -> put(new Operation.PutIn(i / each, i % each, value(i))));
+                    i -> put(new StoreOperation.PutIn(i / each, i % each, value(i))));
         }
         for (Feature feature : features(workloads)) {
-            all(known, data.items(), i -> put(new Operation.PutWith(feature, i, i, value(i))));
+            all(known, data.items(), i -> put(new StoreOperation.PutWith(feature, i, i, value(i))));
         }
     }
 
@@ -73,7 +73,7 @@ final class DatasetLoader {
 
     /// Retries on failure: puts are idempotent, and a store that has just started may still change
     /// leaders.
-    private void put(Operation operation) throws Exception {
+    private void put(StoreOperation operation) throws Exception {
         long start = System.nanoTime();
         for (boolean done = false; !done; ) {
             try {

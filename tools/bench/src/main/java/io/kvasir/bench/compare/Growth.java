@@ -19,7 +19,7 @@ final class Growth {
     /// The maximum length of the first warm-up, as a multiple of the usual one.
     private static final int FIRST_WARM_UPS = 4;
 
-    private final Plan plan;
+    private final ComparisonPlan plan;
     private final Target target;
     private final KvasirServers servers;
     private final boolean atRest;
@@ -32,7 +32,7 @@ final class Growth {
 
     /// @param atRest whether to wait for compactions to finish before measuring each step
     Growth(
-            Plan plan,
+            ComparisonPlan plan,
             Target target,
             KvasirServers servers,
             boolean atRest,

@@ -73,7 +73,7 @@ public final class GrowthCommand implements Callable<Integer> {
 
     @Mixin private LoadOptions load = new LoadOptions();
 
-    @Mixin private ClusterOptions cluster = new ClusterOptions();
+    @Mixin private KvasirOptions cluster = new KvasirOptions();
 
     @Mixin private WorkDirectory directory = new WorkDirectory();
 
@@ -83,7 +83,7 @@ public final class GrowthCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Plan plan = load.plan();
+        ComparisonPlan plan = load.plan();
         requireGrowth("then-items", plan.data().items(), thenItems);
         requireGrowth("then-partitions", 1, thenPartitions);
         if (picture != null && !Files.isDirectory(picture.toAbsolutePath().resolveSibling(""))) {

@@ -6,9 +6,9 @@ import io.kvasir.bench.process.ServerCpu;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Dataset;
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
-import io.kvasir.bench.workload.Operations;
+import io.kvasir.bench.workload.OperationMix;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import java.time.Duration;
 import java.util.List;
@@ -34,8 +34,8 @@ final class LatencyProbe implements AutoCloseable {
     private final Consumer<String> progress;
     private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
     private final RandomGenerator random = RandomGenerator.getDefault();
-    private final Operations reads;
-    private final Operations writes;
+    private final OperationMix reads;
+    private final OperationMix writes;
 
     LatencyProbe(Target target, Dataset data, CollectorLogs logs, Consumer<String> progress)
             throws Exception {
@@ -43,8 +43,8 @@ final class LatencyProbe implements AutoCloseable {
         this.store = target.connect();
         this.logs = logs;
         this.progress = progress;
-        this.reads = new Operations(Workload.READ_STRONG, data, Freshness.STRONG, random);
-        this.writes = new Operations(Workload.WRITE, data, Freshness.STRONG, random);
+        this.reads = new OperationMix(Workload.READ_STRONG, data, Freshness.STRONG, random);
+        this.writes = new OperationMix(Workload.WRITE, data, Freshness.STRONG, random);
     }
 
     /// Loads the target until the JIT compilers of its servers and its client are nearly idle, but
@@ -102,7 +102,7 @@ final class LatencyProbe implements AutoCloseable {
         return new PoissonLoad(store.eventLoop().orElse(pacer), this::next, store::start, random);
     }
 
-    private Operation next() {
+    private StoreOperation next() {
         return (random.nextDouble() < READ_SHARE ? reads : writes).next(random);
     }
 

@@ -1,7 +1,7 @@
 package io.kvasir.bench.compare;
 
 import io.kvasir.bench.workload.Dataset;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.time.Duration;
@@ -118,9 +118,9 @@ public final class LoadOptions {
         return tokens;
     }
 
-    Plan plan() {
+    ComparisonPlan plan() {
         try {
-            return new Plan(
+            return new ComparisonPlan(
                     workloads.stream().map(Workload::of).toList(),
                     concurrencies,
                     rate,

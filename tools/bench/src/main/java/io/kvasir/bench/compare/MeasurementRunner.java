@@ -10,7 +10,7 @@ import io.kvasir.bench.load.Window;
 import io.kvasir.bench.process.ServerCpu;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.store.Store;
-import io.kvasir.bench.workload.Operations;
+import io.kvasir.bench.workload.OperationMix;
 import io.kvasir.bench.workload.Workload;
 import java.time.Duration;
 import java.util.List;
@@ -30,14 +30,14 @@ final class MeasurementRunner {
     /// The lead time before each measured window, whose client is new.
     private static final Duration CONNECTING = Duration.ofSeconds(2);
 
-    private final Plan plan;
+    private final ComparisonPlan plan;
     private final SplittableGenerator random;
     private final Consumer<String> progress;
     private final Map<Kind, WarmUp.Result> warmUps = new ConcurrentHashMap<>();
 
     private record Kind(String target, Workload workload, int concurrency) {}
 
-    MeasurementRunner(Plan plan, SplittableGenerator random, Consumer<String> progress) {
+    MeasurementRunner(ComparisonPlan plan, SplittableGenerator random, Consumer<String> progress) {
         this.plan = plan;
         this.random = random;
         this.progress = progress;
@@ -102,8 +102,8 @@ final class MeasurementRunner {
     }
 
     private synchronized Load start(Store store, Workload workload, int concurrency) {
-        Operations operations =
-                new Operations(workload, plan.data(), plan.freshness(), random.split());
+        OperationMix operations =
+                new OperationMix(workload, plan.data(), plan.freshness(), random.split());
         Call call = own -> store.perform(operations.next(own));
         return plan.rate() == 0
                 ? ClosedLoop.start(call, concurrency, random.split())

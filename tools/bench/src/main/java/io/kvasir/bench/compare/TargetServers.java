@@ -1,6 +1,6 @@
 package io.kvasir.bench.compare;
 
-import io.kvasir.bench.process.Signal;
+import io.kvasir.bench.process.ProcessSignal;
 import io.kvasir.bench.servers.Readiness;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.store.Store;
@@ -35,7 +35,7 @@ final class TargetServers implements AutoCloseable {
             long start = System.nanoTime();
             target.start();
             // Servers that it shares with an earlier target are paused.
-            Signal.CONTINUE.send(target.started());
+            ProcessSignal.CONTINUE.send(target.started());
             progress.accept(
                     String.format(
                             Locale.ROOT,
@@ -51,7 +51,7 @@ final class TargetServers implements AutoCloseable {
             if (split(target, partitions)) {
                 partitioned.add(target);
             }
-            Signal.STOP.send(target.started());
+            ProcessSignal.STOP.send(target.started());
         }
     }
 
@@ -73,13 +73,13 @@ final class TargetServers implements AutoCloseable {
     }
 
     private void letRun(List<Target> running, List<Long> needed) throws Exception {
-        Signal.STOP.send(
+        ProcessSignal.STOP.send(
                 targets.stream()
                         .flatMap(target -> target.started().stream())
                         .filter(pid -> !needed.contains(pid))
                         .distinct()
                         .toList());
-        Signal.CONTINUE.send(needed);
+        ProcessSignal.CONTINUE.send(needed);
         for (Target target : running) {
             Readiness.await(target, RESPONSE_TIMEOUT, target::checkRunning);
         }
@@ -106,7 +106,7 @@ final class TargetServers implements AutoCloseable {
     /// the shutdown hook also stops them.
     static synchronized void stopQuietly(Target target) {
         try {
-            Signal.CONTINUE.send(target.started());
+            ProcessSignal.CONTINUE.send(target.started());
             target.stop();
         } catch (RuntimeException e) {
             LOG.warn("{} did not stop", target.name(), e);

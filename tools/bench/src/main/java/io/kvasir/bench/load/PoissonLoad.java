@@ -1,6 +1,6 @@
 package io.kvasir.bench.load;
 
-import io.kvasir.bench.workload.Operation;
+import io.kvasir.bench.workload.StoreOperation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,8 +22,8 @@ public final class PoissonLoad {
     private static final Duration LATE_MAX = Duration.ofSeconds(2);
 
     private final ScheduledExecutorService thread;
-    private final Supplier<Operation> operations;
-    private final Function<Operation, CompletableFuture<?>> store;
+    private final Supplier<StoreOperation> operations;
+    private final Function<StoreOperation, CompletableFuture<?>> store;
     private final RandomGenerator random;
     private final Recording reads = new Recording();
     private final Recording writes = new Recording();
@@ -36,8 +36,8 @@ public final class PoissonLoad {
     /// @param store starts an operation without blocking; its future must complete in bounded time
     public PoissonLoad(
             ScheduledExecutorService thread,
-            Supplier<Operation> operations,
-            Function<Operation, CompletableFuture<?>> store,
+            Supplier<StoreOperation> operations,
+            Function<StoreOperation, CompletableFuture<?>> store,
             RandomGenerator random) {
         this.thread = thread;
         this.operations = operations;
@@ -100,8 +100,8 @@ public final class PoissonLoad {
         }
     }
 
-    private void start(Operation operation, long due) {
-        Recording recording = operation instanceof Operation.Get ? reads : writes;
+    private void start(StoreOperation operation, long due) {
+        Recording recording = operation instanceof StoreOperation.Get ? reads : writes;
         var _ =
                 store.apply(operation)
                         .whenComplete((_, failure) -> {

@@ -81,7 +81,7 @@ public final class ChildProcess implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        Signal.CONTINUE.send(process.isAlive() ? List.of(pid()) : List.of());
+        ProcessSignal.CONTINUE.send(process.isAlive() ? List.of(pid()) : List.of());
         process.destroy();
         try {
             if (!process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {

@@ -1,8 +1,8 @@
 package io.kvasir.bench.servers;
 
 import io.kvasir.bench.store.Store;
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.time.Duration;
@@ -65,9 +65,9 @@ public final class Readiness {
     /// Probes with a write if the store supports one, because only a leader serves writes.
     private static void probe(Store store) throws Exception {
         if (store.whyNot(Workload.WRITE).isEmpty()) {
-            store.perform(new Operation.Put(0, PROBE));
+            store.perform(new StoreOperation.Put(0, PROBE));
         } else {
-            store.perform(new Operation.Get(0, Freshness.EVENTUAL));
+            store.perform(new StoreOperation.Get(0, Freshness.EVENTUAL));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.kvasir.bench.store;
 
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.nio.ByteBuffer;
@@ -74,24 +74,24 @@ public final class CassandraStore implements Store {
     }
 
     @Override
-    public void perform(Operation operation) {
+    public void perform(StoreOperation operation) {
         switch (operation) {
-            case Operation.Put(long key, Bytes value) -> put(key, value);
-            case Operation.Get(long key, Freshness freshness) -> get(key, freshness);
-            case Operation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
+            case StoreOperation.Put(long key, Bytes value) -> put(key, value);
+            case StoreOperation.Get(long key, Freshness freshness) -> get(key, freshness);
+            case StoreOperation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
                 get(key, freshness);
                 put(key, value);
             }
-            case Operation.PutIn(long collection, long place, Bytes value) ->
+            case StoreOperation.PutIn(long collection, long place, Bytes value) ->
                     execute(PUT_IN, QUORUM, key(collection), bigint(place), value.array());
-            case Operation.ItemsFrom(long collection, long place, int count) ->
+            case StoreOperation.ItemsFrom(long collection, long place, int count) ->
                     execute(ITEMS_FROM, ONE, key(collection), bigint(place), integer(count));
-            case Operation.Newest(long collection, int count) ->
+            case StoreOperation.Newest(long collection, int count) ->
                     execute(NEWEST, ONE, key(collection), integer(count));
-            case Operation.Count(long counter) -> count(utf8("counter-" + counter));
-            case Operation.Featured _, Operation.Transfer _ ->
+            case StoreOperation.Count(long counter) -> count(utf8("counter-" + counter));
+            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
                     throw new IllegalArgumentException("" + operation);
-            case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
+            case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.kvasir.bench.store;
 
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public final class DynamoDbHttpStore implements Store {
     }
 
     @Override
-    public void perform(Operation operation) throws IOException, InterruptedException {
+    public void perform(StoreOperation operation) throws IOException, InterruptedException {
         try {
             start(operation).get();
         } catch (ExecutionException e) {
@@ -67,13 +67,13 @@ public final class DynamoDbHttpStore implements Store {
     }
 
     @Override
-    public CompletableFuture<?> start(Operation operation) {
+    public CompletableFuture<?> start(StoreOperation operation) {
         return switch (operation) {
-            case Operation.Put(long key, Bytes value) -> put(key, value);
-            case Operation.Get(long key, Freshness freshness) -> get(key, freshness);
-            case Operation.ReadThenPut(long key, Bytes value, Freshness freshness) ->
+            case StoreOperation.Put(long key, Bytes value) -> put(key, value);
+            case StoreOperation.Get(long key, Freshness freshness) -> get(key, freshness);
+            case StoreOperation.ReadThenPut(long key, Bytes value, Freshness freshness) ->
                     get(key, freshness).thenCompose(_ -> put(key, value));
-            case Operation.PutIn(long collection, long place, Bytes value) ->
+            case StoreOperation.PutIn(long collection, long place, Bytes value) ->
                     send(
                             "PutItem",
                             """
@@ -84,7 +84,7 @@ public final class DynamoDbHttpStore implements Store {
                                             Keys.text(collection),
                                             place,
                                             base64(value)));
-            case Operation.ItemsFrom(long collection, long place, int count) ->
+            case StoreOperation.ItemsFrom(long collection, long place, int count) ->
                     send(
                             "Query",
                             """
@@ -97,7 +97,7 @@ public final class DynamoDbHttpStore implements Store {
                                             Keys.text(collection),
                                             place,
                                             count));
-            case Operation.Newest(long collection, int count) ->
+            case StoreOperation.Newest(long collection, int count) ->
                     send(
                             "Query",
                             """
@@ -109,10 +109,10 @@ public final class DynamoDbHttpStore implements Store {
                                             DynamoDbStore.COLLECTIONS,
                                             Keys.text(collection),
                                             count));
-            case Operation.Count(long counter) -> count("counter-" + counter);
-            case Operation.Featured _, Operation.Transfer _ ->
+            case StoreOperation.Count(long counter) -> count("counter-" + counter);
+            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
                     throw new IllegalArgumentException("" + operation);
-            case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
+            case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         };
     }
 

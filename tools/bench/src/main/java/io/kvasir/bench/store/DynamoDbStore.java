@@ -1,7 +1,7 @@
 package io.kvasir.bench.store;
 
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.time.Duration;
@@ -102,18 +102,18 @@ public final class DynamoDbStore implements Store {
     }
 
     @Override
-    public void perform(Operation operation) {
+    public void perform(StoreOperation operation) {
         switch (operation) {
-            case Operation.Put(long key, Bytes value) -> put(item(key, value));
-            case Operation.Get(long key, Freshness freshness) -> get(key, freshness);
-            case Operation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
+            case StoreOperation.Put(long key, Bytes value) -> put(item(key, value));
+            case StoreOperation.Get(long key, Freshness freshness) -> get(key, freshness);
+            case StoreOperation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
                 get(key, freshness);
                 put(item(key, value));
             }
-            case Operation.PutIn(long collection, long place, Bytes value) ->
+            case StoreOperation.PutIn(long collection, long place, Bytes value) ->
                     client.putItem(request ->
                             request.tableName(COLLECTIONS).item(member(collection, place, value)));
-            case Operation.ItemsFrom(long collection, long place, int count) ->
+            case StoreOperation.ItemsFrom(long collection, long place, int count) ->
                     client.query(request ->
                             request.tableName(COLLECTIONS)
                                     .keyConditionExpression("k = :k AND p >= :p")
@@ -124,7 +124,7 @@ public final class DynamoDbStore implements Store {
                                                     ":p",
                                                     AttributeValue.fromN(Long.toString(place))))
                                     .limit(count));
-            case Operation.Newest(long collection, int count) ->
+            case StoreOperation.Newest(long collection, int count) ->
                     client.query(request ->
                             request.tableName(COLLECTIONS)
                                     .keyConditionExpression("k = :k")
@@ -134,10 +134,10 @@ public final class DynamoDbStore implements Store {
                                                     AttributeValue.fromS(Keys.text(collection))))
                                     .scanIndexForward(false)
                                     .limit(count));
-            case Operation.Count(long counter) -> count(counter);
-            case Operation.Featured _, Operation.Transfer _ ->
+            case StoreOperation.Count(long counter) -> count(counter);
+            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
                     throw new IllegalArgumentException("" + operation);
-            case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
+            case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }
     }
 

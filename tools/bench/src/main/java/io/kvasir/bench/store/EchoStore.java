@@ -11,7 +11,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
-import io.kvasir.bench.workload.Operation;
+import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.Workload;
 import java.util.concurrent.TimeUnit;
 
@@ -73,8 +73,8 @@ public final class EchoStore implements Store {
     }
 
     @Override
-    public void perform(Operation operation) {
-        if (operation instanceof Operation.Get) {
+    public void perform(StoreOperation operation) {
+        if (operation instanceof StoreOperation.Get) {
             ClientCalls.blockingUnaryCall(
                     channel,
                     ECHO,

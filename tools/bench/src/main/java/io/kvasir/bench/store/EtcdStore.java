@@ -10,8 +10,8 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.bench.store.EtcdMessages.KeyValue;
 import io.kvasir.bench.store.EtcdMessages.Marshaller;
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.util.List;
@@ -76,33 +76,33 @@ public final class EtcdStore implements Store {
     }
 
     @Override
-    public void perform(Operation operation) {
+    public void perform(StoreOperation operation) {
         switch (operation) {
-            case Operation.Put(long key, Bytes value) ->
+            case StoreOperation.Put(long key, Bytes value) ->
                     call(leader, PUT, EtcdMessages.put(key(key), value.array()));
-            case Operation.Get(long key, Freshness freshness) -> get(key, freshness);
-            case Operation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
+            case StoreOperation.Get(long key, Freshness freshness) -> get(key, freshness);
+            case StoreOperation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
                 get(key, freshness);
                 call(leader, PUT, EtcdMessages.put(key(key), value.array()));
             }
-            case Operation.PutIn(long collection, long place, Bytes value) ->
+            case StoreOperation.PutIn(long collection, long place, Bytes value) ->
                     call(leader, PUT, EtcdMessages.put(member(collection, place), value.array()));
-            case Operation.ItemsFrom(long collection, long place, int count) ->
+            case StoreOperation.ItemsFrom(long collection, long place, int count) ->
                     call(
                             any(),
                             RANGE,
                             EtcdMessages.range(
                                     member(collection, place), end(collection), count, false));
-            case Operation.Newest(long collection, int count) ->
+            case StoreOperation.Newest(long collection, int count) ->
                     call(
                             any(),
                             RANGE,
                             EtcdMessages.range(
                                     member(collection, 0), end(collection), count, true));
-            case Operation.Count(long counter) -> count(EtcdMessages.utf8("counter-" + counter));
-            case Operation.Featured _, Operation.Transfer _ ->
+            case StoreOperation.Count(long counter) -> count(EtcdMessages.utf8("counter-" + counter));
+            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
                     throw new IllegalArgumentException("" + operation);
-            case Operation.PutAll(List<Long> keys, Bytes value) ->
+            case StoreOperation.PutAll(List<Long> keys, Bytes value) ->
                     call(
                             leader,
                             TXN,
@@ -114,11 +114,11 @@ public final class EtcdStore implements Store {
     }
 
     @Override
-    public CompletableFuture<?> start(Operation operation) {
+    public CompletableFuture<?> start(StoreOperation operation) {
         return switch (operation) {
-            case Operation.Put(long key, Bytes value) ->
+            case StoreOperation.Put(long key, Bytes value) ->
                     start(PUT, EtcdMessages.put(key(key), value.array()));
-            case Operation.Get(long key, Freshness freshness) when freshness == Freshness.STRONG ->
+            case StoreOperation.Get(long key, Freshness freshness) when freshness == Freshness.STRONG ->
                     start(RANGE, EtcdMessages.range(key(key), false));
             default -> Store.super.start(operation);
         };

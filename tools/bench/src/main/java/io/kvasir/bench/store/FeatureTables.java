@@ -1,7 +1,7 @@
 package io.kvasir.bench.store;
 
 import io.kvasir.bench.workload.Feature;
-import io.kvasir.bench.workload.Operation;
+import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Query;
@@ -72,20 +72,20 @@ final class FeatureTables implements AutoCloseable {
         this.client = client;
     }
 
-    void perform(Operation.Featured operation) {
+    void perform(StoreOperation.Featured operation) {
         String table = table(operation.feature());
         switch (operation) {
-            case Operation.PutWith(Feature _, long key, long place, Bytes value) ->
+            case StoreOperation.PutWith(Feature _, long key, long place, Bytes value) ->
                     client.put(PutItem.into(table, item(key, place, value)));
-            case Operation.UpdateWith(Feature feature, long key, Bytes value) ->
+            case StoreOperation.UpdateWith(Feature feature, long key, Bytes value) ->
                     client.update(
                             UpdateItem.in(table, key(feature, key))
                                     .set(VALUE, new BinaryValue(value)));
-            case Operation.PutUntilShown(long key, long place, Bytes value) -> {
+            case StoreOperation.PutUntilShown(long key, long place, Bytes value) -> {
                 client.put(PutItem.into(table, item(key, place, value)));
                 awaitShown(table, key, place);
             }
-            case Operation.PutUntilRead(long key, long place, Bytes value) ->
+            case StoreOperation.PutUntilRead(long key, long place, Bytes value) ->
                     readers.computeIfAbsent(table, name -> new AwaitedChanges(client, name))
                             .perform(
                                     key(operation.feature(), key),

@@ -1,7 +1,7 @@
 package io.kvasir.bench.store;
 
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.client.Consistency;
 import io.kvasir.client.Expression;
@@ -91,45 +91,45 @@ public final class KvasirStore implements Store {
     }
 
     @Override
-    public void perform(Operation operation) {
+    public void perform(StoreOperation operation) {
         switch (operation) {
-            case Operation.Put(long key, Bytes value) ->
+            case StoreOperation.Put(long key, Bytes value) ->
                     client.put(PutItem.into(ITEMS, item(key, value)));
-            case Operation.Get(long key, Freshness freshness) ->
+            case StoreOperation.Get(long key, Freshness freshness) ->
                     client.get(GetItem.from(ITEMS, key(key)).consistency(consistency(freshness)));
-            case Operation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
+            case StoreOperation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
                 client.get(GetItem.from(ITEMS, key(key)).consistency(consistency(freshness)));
                 client.put(PutItem.into(ITEMS, item(key, value)));
             }
-            case Operation.PutIn(long collection, long place, Bytes value) ->
+            case StoreOperation.PutIn(long collection, long place, Bytes value) ->
                     client.put(PutItem.into(COLLECTIONS, member(collection, place, value)));
-            case Operation.ItemsFrom(long collection, long place, int count) ->
+            case StoreOperation.ItemsFrom(long collection, long place, int count) ->
                     client.query(
                             Query.of(COLLECTIONS, KEY, keyText(collection))
                                     .sortKey(PLACE, ">=", new NumberValue(Decimal.of(place)))
                                     .limit(count));
-            case Operation.Newest(long collection, int count) ->
+            case StoreOperation.Newest(long collection, int count) ->
                     client.query(
                             Query.of(COLLECTIONS, KEY, keyText(collection))
                                     .descending()
                                     .limit(count));
-            case Operation.Count(long counter) ->
+            case StoreOperation.Count(long counter) ->
                     client.update(
                             UpdateItem.in(ITEMS, Item.of(KEY, counterText(counter)))
                                     .add(COUNT, ONE)
                                     .onlyIf(BELOW_BOUND));
-            case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
-            case Operation.Transfer(long from, long to) -> transfer(from, to);
-            case Operation.Featured featured -> features.perform(featured);
+            case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
+            case StoreOperation.Transfer(long from, long to) -> transfer(from, to);
+            case StoreOperation.Featured featured -> features.perform(featured);
         }
     }
 
     @Override
-    public CompletableFuture<?> start(Operation operation) {
+    public CompletableFuture<?> start(StoreOperation operation) {
         return switch (operation) {
-            case Operation.Put(long key, Bytes value) ->
+            case StoreOperation.Put(long key, Bytes value) ->
                     client.async().put(PutItem.into(ITEMS, item(key, value)));
-            case Operation.Get(long key, Freshness freshness) ->
+            case StoreOperation.Get(long key, Freshness freshness) ->
                     client.async()
                             .get(GetItem.from(ITEMS, key(key)).consistency(consistency(freshness)));
             default -> Store.super.start(operation);

@@ -19,8 +19,8 @@ import com.mongodb.client.model.ReplaceOptions;
 import com.mongodb.client.model.Sorts;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.util.ArrayList;
@@ -111,24 +111,24 @@ public final class MongoDbStore implements Store {
     }
 
     @Override
-    public void perform(Operation operation) {
+    public void perform(StoreOperation operation) {
         switch (operation) {
-            case Operation.Put(long key, Bytes value) -> put(items, key(key), value);
-            case Operation.Get(long key, Freshness freshness) -> get(key, freshness);
-            case Operation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
+            case StoreOperation.Put(long key, Bytes value) -> put(items, key(key), value);
+            case StoreOperation.Get(long key, Freshness freshness) -> get(key, freshness);
+            case StoreOperation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
                 get(key, freshness);
                 put(items, key(key), value);
             }
-            case Operation.PutIn(long collection, long place, Bytes value) ->
+            case StoreOperation.PutIn(long collection, long place, Bytes value) ->
                     put(collections, member(collection, new BsonInt64(place)), value);
-            case Operation.ItemsFrom(long collection, long place, int count) ->
+            case StoreOperation.ItemsFrom(long collection, long place, int count) ->
                     readAll(membersFrom(collection, place).sort(Sorts.ascending(ID)), count);
-            case Operation.Newest(long collection, int count) ->
+            case StoreOperation.Newest(long collection, int count) ->
                     readAll(membersFrom(collection, 0).sort(Sorts.descending(ID)), count);
-            case Operation.Count(long counter) -> count("counter-" + counter);
-            case Operation.Featured _, Operation.Transfer _ ->
+            case StoreOperation.Count(long counter) -> count("counter-" + counter);
+            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
                     throw new IllegalArgumentException("" + operation);
-            case Operation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
+            case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }
     }
 

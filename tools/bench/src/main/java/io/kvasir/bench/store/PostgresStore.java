@@ -1,7 +1,7 @@
 package io.kvasir.bench.store;
 
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.sql.Connection;
@@ -118,30 +118,30 @@ public final class PostgresStore implements Store {
     }
 
     @Override
-    public void perform(Operation operation) throws SQLException {
+    public void perform(StoreOperation operation) throws SQLException {
         switch (operation) {
-            case Operation.Put(long key, Bytes value) ->
+            case StoreOperation.Put(long key, Bytes value) ->
                     primary.run(session -> put(session, key, value));
-            case Operation.Get(long key, Freshness freshness) -> get(key, freshness);
-            case Operation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
+            case StoreOperation.Get(long key, Freshness freshness) -> get(key, freshness);
+            case StoreOperation.ReadThenPut(long key, Bytes value, Freshness freshness) -> {
                 get(key, freshness);
                 primary.run(session -> put(session, key, value));
             }
-            case Operation.PutIn(long collection, long place, Bytes value) ->
+            case StoreOperation.PutIn(long collection, long place, Bytes value) ->
                     primary.run(session -> putIn(session, collection, place, value));
-            case Operation.ItemsFrom(long collection, long place, int count) ->
+            case StoreOperation.ItemsFrom(long collection, long place, int count) ->
                     reader().run(session -> itemsFrom(session, collection, place, count));
-            case Operation.Newest(long collection, int count) ->
+            case StoreOperation.Newest(long collection, int count) ->
                     reader().run(session -> newest(session, collection, count));
-            case Operation.Count(long counter) ->
+            case StoreOperation.Count(long counter) ->
                     primary.run(session -> {
                         PreparedStatement statement = session.prepared(COUNT);
                         statement.setString(1, "counter-" + counter);
                         statement.executeUpdate();
                     });
-            case Operation.Featured _, Operation.Transfer _ ->
+            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
                     throw new IllegalArgumentException("" + operation);
-            case Operation.PutAll(List<Long> keys, Bytes value) ->
+            case StoreOperation.PutAll(List<Long> keys, Bytes value) ->
                     primary.run(session -> putAll(session, keys, value));
         }
     }

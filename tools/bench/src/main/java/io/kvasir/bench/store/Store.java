@@ -1,6 +1,6 @@
 package io.kvasir.bench.store;
 
-import io.kvasir.bench.workload.Operation;
+import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.Workload;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,11 +24,11 @@ public interface Store extends AutoCloseable {
     /// Performs an operation synchronously. Many virtual threads call this concurrently.
     ///
     /// @throws Exception if the operation failed or its outcome is unknown
-    void perform(Operation operation) throws Exception;
+    void perform(StoreOperation operation) throws Exception;
 
     /// Starts an operation without blocking. Stores override it for the operations of `bench
     /// latency`, whose client must take little CPU time.
-    default CompletableFuture<?> start(Operation operation) {
+    default CompletableFuture<?> start(StoreOperation operation) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         Thread.startVirtualThread(() -> {
             try {

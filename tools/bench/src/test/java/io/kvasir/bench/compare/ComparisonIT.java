@@ -8,8 +8,8 @@ import io.kvasir.bench.process.ChildProcess;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Dataset;
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -129,8 +129,8 @@ class ComparisonIT {
         public Store connect() {
             return new Responses() {
                 @Override
-                public void perform(Operation operation) {
-                    if (operation instanceof Operation.PutAll) {
+                public void perform(StoreOperation operation) {
+                    if (operation instanceof StoreOperation.PutAll) {
                         pair.add(name);
                         await().pollInSameThread()
                                 .pollDelay(Duration.ZERO)
@@ -157,7 +157,7 @@ class ComparisonIT {
         public void prepare() {}
 
         @Override
-        public void perform(Operation operation) {
+        public void perform(StoreOperation operation) {
             LockSupport.parkNanos(CALL_NANOS);
         }
 
@@ -271,8 +271,8 @@ class ComparisonIT {
     private static List<Result> compare(
             List<Target> targets, Schedule schedule, int rounds, List<String> progress)
             throws Exception {
-        Plan plan =
-                new Plan(
+        ComparisonPlan plan =
+                new ComparisonPlan(
                         List.of(Workload.WRITE, Workload.TRANSACT_4),
                         List.of(2),
                         0,

@@ -3,8 +3,8 @@ package io.kvasir.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.model.Bytes;
 import java.time.Duration;
 import java.util.Random;
@@ -29,7 +29,7 @@ final class PoissonLoadTest {
     void countsReadsWritesAndErrorsOfTheExpectedArrivals() throws InterruptedException {
         PoissonLoad.Result result =
                 load(operation ->
-                                operation instanceof Operation.Get
+                                operation instanceof StoreOperation.Get
                                         ? CompletableFuture.completedFuture(true)
                                         : CompletableFuture.failedFuture(
                                                 new IllegalStateException("rejected")))
@@ -54,13 +54,13 @@ final class PoissonLoadTest {
         assertThat(all.operations() + all.errors()).isBetween(1_800L, 2_200L);
     }
 
-    private PoissonLoad load(Function<Operation, CompletableFuture<?>> store) {
+    private PoissonLoad load(Function<StoreOperation, CompletableFuture<?>> store) {
         return new PoissonLoad(
                 thread,
                 () ->
                         started.incrementAndGet() % 2 == 0
-                                ? new Operation.Get(1, Freshness.STRONG)
-                                : new Operation.Put(1, Bytes.EMPTY),
+                                ? new StoreOperation.Get(1, Freshness.STRONG)
+                                : new StoreOperation.Put(1, Bytes.EMPTY),
                 store,
                 new Random(1));
     }

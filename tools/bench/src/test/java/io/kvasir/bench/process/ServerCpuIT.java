@@ -49,7 +49,7 @@ class ServerCpuIT {
         List<Long> pids = List.of(busy.pid());
         try {
             Awaitility.await().until(() -> !ServerCpu.consumed(pids).isZero());
-            Signal.STOP.send(pids);
+            ProcessSignal.STOP.send(pids);
             Duration stopped = ServerCpu.consumed(pids);
             Awaitility.await()
                     .during(Duration.ofMillis(200))

@@ -10,9 +10,9 @@ import com.mongodb.client.model.Filters;
 import io.kvasir.bench.process.Executables;
 import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Dataset;
-import io.kvasir.bench.workload.Operation;
-import io.kvasir.bench.workload.Operation.Freshness;
-import io.kvasir.bench.workload.Operations;
+import io.kvasir.bench.workload.OperationMix;
+import io.kvasir.bench.workload.StoreOperation;
+import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import io.kvasir.runtime.port.LoopbackPorts;
@@ -64,15 +64,15 @@ class MongoDbTargetIT {
         try (Store store = target.connect()) {
             SplittableRandom random = new SplittableRandom(1);
             for (Workload workload : Workload.values()) {
-                var operations = new Operations(workload, DATA, Freshness.STRONG, random);
+                var operations = new OperationMix(workload, DATA, Freshness.STRONG, random);
                 if (workload != Workload.COUNTER && store.whyNot(workload).isEmpty()) {
                     for (int i = 0; i < 5; i++) {
                         store.perform(operations.next(random));
                     }
                 }
             }
-            byCallers(store, new Operation.Count(0));
-            byCallers(store, new Operation.PutAll(keys, value));
+            byCallers(store, new StoreOperation.Count(0));
+            byCallers(store, new StoreOperation.PutAll(keys, value));
         }
 
         assertThat(target.pids()).hasSize(3);
@@ -92,7 +92,7 @@ class MongoDbTargetIT {
     }
 
     /// Performs the operation from all callers concurrently.
-    private static void byCallers(Store store, Operation operation) throws Exception {
+    private static void byCallers(Store store, StoreOperation operation) throws Exception {
         try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> calls = new ArrayList<>();
             for (int i = 0; i < CALLERS; i++) {

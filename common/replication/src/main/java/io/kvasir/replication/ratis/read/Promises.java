@@ -7,12 +7,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftGroupId;
 
-/// The voters' side of leader leases (decision 51). A replica that grants a [Lease] promises that
+/// The voters' side of leader leases (decision 51). A replica that grants a [ReadLease] promises that
 /// its vote, also that for itself, counts only after the lease has ended. Promises outlast their
 /// replicas, because a removed replica can be added again.
 public final class Promises {
     /// A fifth longer than a lease, which covers clock rates that differ by a tenth.
-    public static final long NANOS = Lease.NANOS + Lease.NANOS / 5;
+    public static final long NANOS = ReadLease.NANOS + ReadLease.NANOS / 5;
 
     /// A wait polls, because the leader may give up its lease meanwhile.
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /// Raft's ReadIndex protocol, which confirms leadership for a batch of reads per round. A round
 /// records the commit index, waits until a majority has responded to requests sent after that, and
 /// then waits until the index is applied. It needs no clocks: no responder knew a later term when
-/// it responded, so no later leader had been elected when the round began. A [Lease] proves the
+/// it responded, so no later leader had been elected when the round began. A [ReadLease] proves the
 /// same without a round.
 public final class ReadIndex {
     /// More concurrent rounds would shorten an already short wait, and cost heartbeats.
@@ -97,7 +97,7 @@ public final class ReadIndex {
                                 nowNanos + waitNanos,
                                 List.of(call));
                 // A round without calls renews the lease.
-                begun = leaseNanos < Lease.NANOS / 4 && confirming.isEmpty() && begin(nowNanos);
+                begun = leaseNanos < ReadLease.NANOS / 4 && confirming.isEmpty() && begin(nowNanos);
             } else {
                 waiting++;
                 gathering.add(call);

@@ -30,7 +30,7 @@ public final class ReadIndexQueries {
     private final RaftPeerId self;
     private final FollowerTaps followers;
     private final TermClient terms;
-    private final Lease lease;
+    private final ReadLease lease;
 
     /// The last round for which a query was sent.
     private final AtomicLong requested = new AtomicLong();
@@ -40,7 +40,7 @@ public final class ReadIndexQueries {
             RaftPeerId self,
             FollowerTaps followers,
             TermClient terms,
-            Lease lease) {
+            ReadLease lease) {
         this.lease = lease;
         this.group = group;
         this.self = self;

@@ -24,7 +24,7 @@ public final class Liveness {
         if (pingedNanos.compareAndSet(null, nowNanos)) {
             // An error counts too: it comes from an older server, or ends the connection anyway.
             ClientCalls.futureUnaryCall(
-                            channel.newCall(HeartbeatService.METHOD, CallOptions.DEFAULT),
+                            channel.newCall(CoalescedHeartbeats.METHOD, CallOptions.DEFAULT),
                             List.of())
                     .addListener(this::responded, Runnable::run);
         }

@@ -17,10 +17,10 @@ final class PromisesTest {
         assertThat(promises.grant(GROUP, 3, 1, () -> 3)).isEqualTo(3);
         assertThat(promises.holds(RaftGroupId.randomId())).isFalse();
 
-        now += (long) (Lease.NANOS / 0.9);
+        now += (long) (ReadLease.NANOS / 0.9);
         promises.removeExpired();
         assertThat(promises.holds(GROUP)).isTrue();
-        now += Lease.NANOS / 10;
+        now += ReadLease.NANOS / 10;
         assertThat(promises.holds(GROUP)).isFalse();
     }
 

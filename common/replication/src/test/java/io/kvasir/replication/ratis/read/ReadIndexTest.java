@@ -107,7 +107,7 @@ final class ReadIndexTest {
 
     @Test
     void leaseSavesTheRoundButNotTheWaitForTheCommitIndex() {
-        leader.leaseUntil = Lease.NANOS;
+        leader.leaseUntil = ReadLease.NANOS;
         assertThat(barrier.call(0)).isCompletedWithValue(new ReadIndexResult.Passed(10));
 
         leader.commit = 11;
@@ -120,17 +120,17 @@ final class ReadIndexTest {
 
     @Test
     void renewsALeaseOnceBeforeItEnds() {
-        leader.leaseUntil = Lease.NANOS;
-        assertThat(barrier.call(Lease.NANOS - 2)).isDone();
-        assertThat(barrier.call(Lease.NANOS - 1)).isDone();
+        leader.leaseUntil = ReadLease.NANOS;
+        assertThat(barrier.call(ReadLease.NANOS - 2)).isDone();
+        assertThat(barrier.call(ReadLease.NANOS - 1)).isDone();
         assertThat(leader.demanded).containsExactly(1L);
 
-        assertThat(barrier.call(Lease.NANOS)).isNotDone();
+        assertThat(barrier.call(ReadLease.NANOS)).isNotDone();
     }
 
     @Test
     void leaseEndsWithTheLeadership() {
-        leader.leaseUntil = Lease.NANOS;
+        leader.leaseUntil = ReadLease.NANOS;
         leader.term = 0;
         assertThat(barrier.call(0).join()).isInstanceOf(ReadIndexResult.Failed.class);
     }

@@ -36,7 +36,7 @@ import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.execute.call.LockSettler.Settlement;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.node.NodeConnection;
-import io.kvasir.routing.node.Replicas;
+import io.kvasir.routing.node.ReplicaSelector;
 import io.kvasir.routing.node.StorageNodes;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.rpc.CallResult;
@@ -58,7 +58,7 @@ public final class PartitionCalls {
 
     private final MapCache cache;
     private final StorageNodes nodes;
-    private final Replicas replicas;
+    private final ReplicaSelector replicas;
     private final LaggingReplicas laggingReplicas;
     private final RecentWrites recentWrites;
     private final RoutingEvents events;
@@ -79,7 +79,7 @@ public final class PartitionCalls {
         this.nodes = nodes;
         this.laggingReplicas = new LaggingReplicas(nanoTime);
         this.recentWrites = new RecentWrites(nanoTime);
-        this.replicas = new Replicas(cache, nodes, zone, laggingReplicas::contains, random);
+        this.replicas = new ReplicaSelector(cache, nodes, zone, laggingReplicas::contains, random);
         this.events = events;
         this.nanoTime = nanoTime;
         this.writes =

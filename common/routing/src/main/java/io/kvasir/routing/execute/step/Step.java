@@ -88,7 +88,7 @@ public sealed interface Step {
     /// The decision to commit, with the actions in the record's partition. Fails like `Execute`.
     ///
     /// @param locks the locks of all other items
-    record Commit(TransactionId transaction, List<StepPart> parts, List<LockedKey> locks)
+    record Commit(TransactionId transaction, List<StepPart> parts, List<PreparedKey> locks)
             implements Step {
         @Override
         public TransactRequest.Builder request(List<StepPart> group) {
@@ -104,7 +104,7 @@ public sealed interface Step {
         }
     }
 
-    record Decide(TransactionId transaction, boolean commit, List<LockedKey> locks)
+    record Decide(TransactionId transaction, boolean commit, List<PreparedKey> locks)
             implements Step {
         @Override
         public TransactRequest.Builder request(List<StepPart> group) {
@@ -115,7 +115,7 @@ public sealed interface Step {
     }
 
     /// @param version the items' new version from the record; 0 if it has none
-    record Resolve(TransactionId transaction, boolean commit, List<LockedKey> locks, long version)
+    record Resolve(TransactionId transaction, boolean commit, List<PreparedKey> locks, long version)
             implements Step {
         /// The sizes of the prepared items are unknown here. A committed item may fill a whole log
         /// entry, so each is sent alone. Aborted items take no space.
@@ -129,12 +129,12 @@ public sealed interface Step {
 
         @Override
         public TransactRequest.Builder request(List<StepPart> group) {
-            Map<Bytes, LockedKey> byKey = new HashMap<>();
+            Map<Bytes, PreparedKey> byKey = new HashMap<>();
             locks.forEach(lock -> byKey.put(lock.key(), lock));
             TransactResolve.Builder step =
                     TransactResolve.newBuilder().setCommit(commit).setVersion(version);
             for (StepPart part : group) {
-                LockedKey lock = byKey.get(part.key());
+                PreparedKey lock = byKey.get(part.key());
                 if (lock == null) {
                     throw new IllegalStateException("the key is not among the locks of this step");
                 }
@@ -162,7 +162,7 @@ public sealed interface Step {
         return TransactRequest.newBuilder().setTransaction(id);
     }
 
-    private static io.kvasir.proto.internal.v1.LockedKey wire(LockedKey lock) {
+    private static io.kvasir.proto.internal.v1.LockedKey wire(PreparedKey lock) {
         return io.kvasir.proto.internal.v1.LockedKey.newBuilder()
                 .setKey(ItemCodec.toWire(lock.key()))
                 .setVersion(lock.version())

@@ -2,8 +2,8 @@ package io.kvasir.router.dynamodb.operation.account;
 
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import java.util.List;
 
@@ -15,13 +15,13 @@ public final class AccountOperations {
 
     private AccountOperations() {}
 
-    public static List<Operation> all() {
+    public static List<ApiOperation> all() {
         return List.of(
-                Operation.blocking(
+                ApiOperation.blocking(
                         Shape.structure("DescribeEndpointsRequest"),
                         AccessRule.ON_ACCOUNT,
                         (_, call) -> endpoints(call)),
-                Operation.blocking(
+                ApiOperation.blocking(
                         Shape.structure("DescribeLimitsInput"),
                         AccessRule.ON_ACCOUNT,
                         (_, _) -> limits()));

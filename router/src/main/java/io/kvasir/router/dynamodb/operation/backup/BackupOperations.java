@@ -16,11 +16,11 @@ import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Namespace;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.table.TableDescription;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -50,23 +50,23 @@ public final class BackupOperations {
         this.arn = arn;
     }
 
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         return List.of(
-                Operation.blocking(
+                ApiOperation.blocking(
                         structure("CreateBackupInput")
                                 .require("TableName", Shapes.TABLE)
                                 .require("BackupName", Shapes.NEW_TABLE),
                         AccessRule.ON_TABLE,
                         this::create),
-                Operation.blocking(
+                ApiOperation.blocking(
                         structure("DescribeBackupInput").require("BackupArn", BackupCalls.ARN),
                         BackupOperations::authorizeOnBackup,
                         (request, call) -> description(calls.named(request, call))),
-                Operation.blocking(
+                ApiOperation.blocking(
                         structure("DeleteBackupInput").require("BackupArn", BackupCalls.ARN),
                         BackupOperations::authorizeOnBackup,
                         this::delete),
-                Operation.blocking(
+                ApiOperation.blocking(
                         LIST,
                         AccessRule.on(request -> AccessRule.listed(request, "TableName")),
                         this::list));

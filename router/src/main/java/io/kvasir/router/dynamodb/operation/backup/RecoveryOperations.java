@@ -17,10 +17,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Forwarding;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.table.TableNameCheck;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -51,12 +51,12 @@ public final class RecoveryOperations {
         this.calls = new BackupCalls(core, backups);
     }
 
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         return List.of(
-                Operation.blocking(UPDATE, AccessRule.ON_TABLE, this::update)
+                ApiOperation.blocking(UPDATE, AccessRule.ON_TABLE, this::update)
                         .checkingFirst(TableNameCheck::requireLength)
                         .forwardedAs(_ -> Forwarding.WRITE_ALWAYS_REGIONAL),
-                Operation.blocking(
+                ApiOperation.blocking(
                                 structure("DescribeContinuousBackupsInput")
                                         .require("TableName", Shapes.TABLE),
                                 AccessRule.ON_TABLE,

@@ -14,10 +14,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.table.RestoreOverrides;
 import io.kvasir.router.dynamodb.operation.table.TableDescription;
@@ -51,11 +51,11 @@ public final class RestoreOperations {
         this.arn = arn;
     }
 
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         AccessRule rule = (_, request, guard) -> authorize(request, guard);
         return List.of(
-                Operation.blocking(FROM_BACKUP, rule, this::restore),
-                Operation.blocking(TO_TIME, rule, this::restore));
+                ApiOperation.blocking(FROM_BACKUP, rule, this::restore),
+                ApiOperation.blocking(TO_TIME, rule, this::restore));
     }
 
     private static void authorize(Structure request, RequestGuard guard) {

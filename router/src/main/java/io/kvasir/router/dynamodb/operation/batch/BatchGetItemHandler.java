@@ -10,16 +10,16 @@ import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.router.dynamodb.validation.ConstraintCheck;
-import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.BatchGet;
@@ -36,7 +36,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 
 /// The handler of BatchGetItem.
-record BatchGetItemHandler(Core core) implements Operation.Handler<byte[]> {
+record BatchGetItemHandler(Core core) implements ApiOperation.Handler<byte[]> {
     static final Shape.Structure INPUT =
             Shape.structure("BatchGetItemInput")
                     .require(
@@ -91,7 +91,7 @@ record BatchGetItemHandler(Core core) implements Operation.Handler<byte[]> {
     public byte[] handle(Structure request, Call call) {
         SequencedMap<String, Structure> tables = request.entries("RequestItems");
         checkMixed(tables);
-        SequencedMap<String, Expressions> expressions = new LinkedHashMap<>();
+        SequencedMap<String, ValidatedExpressions> expressions = new LinkedHashMap<>();
         int keys = 0;
         for (Map.Entry<String, Structure> table : tables.entrySet()) {
             expressions.put(table.getKey(), check(table.getValue()));
@@ -132,11 +132,11 @@ record BatchGetItemHandler(Core core) implements Operation.Handler<byte[]> {
         }
     }
 
-    private Expressions check(Structure table) {
+    private ValidatedExpressions check(Structure table) {
         ParameterCheck.expressionsOrLegacy(
                 table, List.of("ProjectionExpression"), List.of("AttributesToGet"), Wording.BARE);
         ParameterCheck.attributesToGet(table);
-        Expressions expressions =
+        ValidatedExpressions expressions =
                 LegacyParameters.rewritten(table, core.expressions().check(table, Wording.BARE));
         Set<Map<String, AttributeValue>> seen = new HashSet<>();
         for (AttributeMap key : table.attributeMaps("Keys")) {
@@ -149,7 +149,7 @@ record BatchGetItemHandler(Core core) implements Operation.Handler<byte[]> {
         return expressions;
     }
 
-    private static KeysOfTable keysOfTable(String name, Structure table, Expressions expressions) {
+    private static KeysOfTable keysOfTable(String name, Structure table, ValidatedExpressions expressions) {
         List<Item> keys = table.attributeMaps("Keys").stream().map(AttributeMap::item).toList();
         return new KeysOfTable(
                 Core.name(name),

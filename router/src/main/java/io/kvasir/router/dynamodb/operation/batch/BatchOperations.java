@@ -4,23 +4,23 @@ import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import java.util.List;
 
 /// The list of batch operations.
 public final class BatchOperations {
     private BatchOperations() {}
 
-    public static List<Operation> all(Core core) {
+    public static List<ApiOperation> all(Core core) {
         return List.of(
-                Operation.blocking(
+                ApiOperation.blocking(
                                 BatchGetItemHandler.INPUT,
                                 BatchOperations::precheck,
                                 new BatchGetItemHandler(core))
                         .withConstraints(BatchGetItemHandler::checkConstraints)
-                        .costing(Operation.Cost.LARGE_READ),
-                Operation.blocking(
+                        .costing(ApiOperation.Cost.LARGE_READ),
+                ApiOperation.blocking(
                                 BatchWriteItemHandler.INPUT,
                                 BatchOperations::precheck,
                                 new BatchWriteItemHandler(core))

@@ -16,11 +16,11 @@ import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.CollectionMetrics;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -41,7 +41,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of BatchWriteItem.
-record BatchWriteItemHandler(Core core) implements Operation.Handler<byte[]> {
+record BatchWriteItemHandler(Core core) implements ApiOperation.Handler<byte[]> {
     private static final String NO_MATCH = "The provided key element does not match the schema";
     static final Shape.Structure INPUT =
             Shape.structure("BatchWriteItemInput")

@@ -3,14 +3,14 @@ package io.kvasir.router.dynamodb.operation.item;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.DeleteItem;
@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The handler of DeleteItem.
-record DeleteItemHandler(Core core) implements Operation.Handler<CompletableFuture<byte[]>> {
+record DeleteItemHandler(Core core) implements ApiOperation.Handler<CompletableFuture<byte[]>> {
     static final Shape.Structure INPUT =
             Shape.structure("DeleteItemInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
@@ -46,7 +46,7 @@ record DeleteItemHandler(Core core) implements Operation.Handler<CompletableFutu
         AttributeMap key = Objects.requireNonNull(request.attributes("Key"));
         ValueCheck.values(key, Wording.ENVELOPED);
         LegacyParameters.checkExpected(request);
-        Expressions expressions =
+        ValidatedExpressions expressions =
                 LegacyParameters.rewritten(
                         request, core.expressions().check(request, Wording.ENVELOPED));
         String table = request.text("TableName", "");

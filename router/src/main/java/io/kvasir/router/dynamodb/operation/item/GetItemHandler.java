@@ -4,15 +4,15 @@ import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.GetItem;
@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The handler of GetItem.
-record GetItemHandler(Core core) implements Operation.Handler<CompletableFuture<byte[]>> {
+record GetItemHandler(Core core) implements ApiOperation.Handler<CompletableFuture<byte[]>> {
     static final Shape.Structure INPUT =
             Shape.structure("GetItemInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
@@ -40,7 +40,7 @@ record GetItemHandler(Core core) implements Operation.Handler<CompletableFuture<
         AttributeMap key = Objects.requireNonNull(request.attributes("Key"));
         ValueCheck.values(key, Wording.BARE);
         ParameterCheck.attributesToGet(request);
-        Expressions expressions =
+        ValidatedExpressions expressions =
                 LegacyParameters.rewritten(
                         request, core.expressions().check(request, Wording.BARE));
         String table = request.text("TableName", "");

@@ -1,8 +1,8 @@
 package io.kvasir.router.dynamodb.operation.item;
 
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
 import java.util.List;
 
@@ -10,26 +10,26 @@ import java.util.List;
 public final class ItemOperations {
     private ItemOperations() {}
 
-    public static List<Operation> all(Core core) {
+    public static List<ApiOperation> all(Core core) {
         return List.of(
-                Operation.async(
+                ApiOperation.async(
                                 GetItemHandler.INPUT,
                                 AccessRule.IN_DATA_PLANE,
                                 new GetItemHandler(core))
-                        .costing(Operation.Cost.LARGE_READ),
-                Operation.async(
+                        .costing(ApiOperation.Cost.LARGE_READ),
+                ApiOperation.async(
                                 PutItemHandler.INPUT,
                                 AccessRule.IN_DATA_PLANE,
                                 new PutItemHandler(core))
                         .checkingFirst(
                                 request -> ParameterCheck.tableAndOperatorOfWrite(request, "Item")),
-                Operation.async(
+                ApiOperation.async(
                                 UpdateItemHandler.INPUT,
                                 AccessRule.IN_DATA_PLANE,
                                 new UpdateItemHandler(core))
                         .checkingFirst(
                                 request -> ParameterCheck.tableAndOperatorOfWrite(request, "Key")),
-                Operation.async(
+                ApiOperation.async(
                                 DeleteItemHandler.INPUT,
                                 AccessRule.IN_DATA_PLANE,
                                 new DeleteItemHandler(core))

@@ -4,14 +4,14 @@ import io.kvasir.model.item.Item;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.EncodedItem;
@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The handler of PutItem.
-record PutItemHandler(Core core) implements Operation.Handler<CompletableFuture<byte[]>> {
+record PutItemHandler(Core core) implements ApiOperation.Handler<CompletableFuture<byte[]>> {
     static final Shape.Structure INPUT =
             Shape.structure("PutItemInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
@@ -47,12 +47,12 @@ record PutItemHandler(Core core) implements Operation.Handler<CompletableFuture<
                 Wording.ENVELOPED);
         ParameterCheck.operands(request, "Expected", Wording.ENVELOPED);
         ValueCheck.item(attributes, Wording.ENVELOPED);
-        Expressions checked = core.expressions().check(request, Wording.ENVELOPED);
+        ValidatedExpressions checked = core.expressions().check(request, Wording.ENVELOPED);
         ParameterCheck.oldOrNone(request);
         LegacyParameters.checkExpected(request);
         Item item = attributes.item();
         Requests.requireItemSize(item);
-        Expressions expressions = LegacyParameters.rewritten(request, checked);
+        ValidatedExpressions expressions = LegacyParameters.rewritten(request, checked);
         PutItem put =
                 new PutItem(
                         Core.name(request.text("TableName", "")),

@@ -6,14 +6,14 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.UpdateItem;
@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The handler of UpdateItem.
-record UpdateItemHandler(Core core) implements Operation.Handler<CompletableFuture<byte[]>> {
+record UpdateItemHandler(Core core) implements ApiOperation.Handler<CompletableFuture<byte[]>> {
     private static final String WRONG_OPERAND =
             "An operand in the update expression has an incorrect data type";
     static final Shape.Structure INPUT =
@@ -54,7 +54,7 @@ record UpdateItemHandler(Core core) implements Operation.Handler<CompletableFutu
         ValueCheck.values(key, Wording.ENVELOPED);
         LegacyParameters.checkUpdates(request);
         LegacyParameters.checkExpected(request);
-        Expressions expressions =
+        ValidatedExpressions expressions =
                 LegacyParameters.rewritten(
                         request, core.expressions().check(request, Wording.ENVELOPED));
         UpdateItem update =

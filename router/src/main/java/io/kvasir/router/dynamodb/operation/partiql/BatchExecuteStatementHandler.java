@@ -14,10 +14,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -42,7 +42,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /// The handler of BatchExecuteStatement: concurrent statements with independent outcomes.
-record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte[]> {
+record BatchExecuteStatementHandler(Core core) implements ApiOperation.Handler<byte[]> {
     private static final int STATEMENTS_MAX = 25;
     static final Shape.Structure INPUT =
             Shape.structure("BatchExecuteStatementInput")
@@ -50,8 +50,8 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
                             "Statements",
                             Shape.listOf(
                                     Shape.structure("BatchStatementRequest")
-                                            .require("Statement", Statements.TEXT)
-                                            .with("Parameters", Statements.PARAMETERS)
+                                            .require("Statement", StatementRunner.TEXT)
+                                            .with("Parameters", StatementRunner.PARAMETERS)
                                             .with("ConsistentRead", Shape.flag())
                                             .with(
                                                     "ReturnValuesOnConditionCheckFailure",
@@ -73,8 +73,8 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
             Structure given, Optional<Statement> statement, Optional<DynamoDbError> error) {
         static Read of(Structure given) {
             try {
-                Statement statement = Statements.parse(given);
-                Statements.requireNoExists(statement);
+                Statement statement = StatementRunner.parse(given);
+                StatementRunner.requireNoExists(statement);
                 return new Read(given, Optional.of(statement), Optional.empty());
             } catch (DynamoDbException e) {
                 return new Read(given, Optional.empty(), Optional.of(e.error()));
@@ -163,7 +163,7 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
         }
         Statement statement = read.statement().get();
         try {
-            Table table = Statements.table(core, call, statement);
+            Table table = StatementRunner.table(core, call, statement);
             return statement instanceof Statement.Select select
                     ? read(call, select, table, read.given())
                     : write(statement, table, read.given());
@@ -174,7 +174,7 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
 
     private Ready read(Call call, Statement.Select select, Table table, Structure given) {
         KeyedSelect keyed = keyed(select, table, given);
-        Bytes key = Statements.checked(() -> ItemKeys.ofKey(table, keyed.request().key()));
+        Bytes key = StatementRunner.checked(() -> ItemKeys.ofKey(table, keyed.request().key()));
         return new Ready(
                 Optional.of(key),
                 by -> {
@@ -214,13 +214,13 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
     }
 
     private Ready write(Statement statement, Table table, Structure given) {
-        Action action = Statements.action(statement, table, given);
-        Bytes key = Statements.checked(() -> action.globalKey(table));
+        Action action = StatementRunner.action(statement, table, given);
+        Bytes key = StatementRunner.checked(() -> action.globalKey(table));
         return new Ready(
                 Optional.of(key),
                 by -> {
                     CompletableFuture<WriteReply> writing =
-                            Statements.write(core.items(), action, by);
+                            StatementRunner.write(core.items(), action, by);
                     return () -> outcome(table.name().value(), action, writing);
                 });
     }
@@ -234,7 +234,7 @@ record BatchExecuteStatementHandler(Core core) implements Operation.Handler<byte
             return new Outcome(table, attributes, Optional.empty(), written.units());
         } catch (RequestFailedException e) {
             return Outcome.failed(
-                    table, Statements.failure(action, ErrorMapping.error(e.failure())));
+                    table, StatementRunner.failure(action, ErrorMapping.error(e.failure())));
         }
     }
 

@@ -10,10 +10,10 @@ import io.kvasir.partiql.SelectRun;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -27,12 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of ExecuteStatement.
-record ExecuteStatementHandler(Core core) implements Operation.Handler<byte[]> {
+record ExecuteStatementHandler(Core core) implements ApiOperation.Handler<byte[]> {
     private static final int TOKEN_CHARS_MAX = 32_768;
     static final Shape.Structure INPUT =
             Shape.structure("ExecuteStatementInput")
-                    .require("Statement", Statements.TEXT)
-                    .with("Parameters", Statements.PARAMETERS)
+                    .require("Statement", StatementRunner.TEXT)
+                    .with("Parameters", StatementRunner.PARAMETERS)
                     .with("ConsistentRead", Shape.flag())
                     .with("NextToken", Shape.text().lengths(1, TOKEN_CHARS_MAX))
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
@@ -41,22 +41,22 @@ record ExecuteStatementHandler(Core core) implements Operation.Handler<byte[]> {
 
     @Override
     public byte[] handle(Structure request, Call call) {
-        Statement statement = Statements.parse(request);
-        Statements.requireNoExists(statement);
-        Table table = Statements.table(core, call, statement);
+        Statement statement = StatementRunner.parse(request);
+        StatementRunner.requireNoExists(statement);
+        Table table = StatementRunner.table(core, call, statement);
         return statement instanceof Statement.Select select
                 ? select(call, request, select, table)
                 : write(call, request, statement, table);
     }
 
     private byte[] select(Call call, Structure request, Statement.Select select, Table table) {
-        SelectRun run = Statements.checked(() -> new SelectRun(select, table));
+        SelectRun run = StatementRunner.checked(() -> new SelectRun(select, table));
         int fingerprint =
-                run.fingerprint(request.text("Statement", ""), Statements.parameters(request));
+                run.fingerprint(request.text("Statement", ""), StatementRunner.parameters(request));
         @Nullable String token = request.text("NextToken");
         @Nullable Long limit = request.whole("Limit");
         SelectReply found =
-                Statements.checked(() -> {
+                StatementRunner.checked(() -> {
                     SelectCursor from =
                             token == null
                                     ? SelectCursor.START
@@ -96,7 +96,7 @@ record ExecuteStatementHandler(Core core) implements Operation.Handler<byte[]> {
     }
 
     private byte[] write(Call call, Structure request, Statement statement, Table table) {
-        Action action = Statements.action(statement, table, request);
+        Action action = StatementRunner.action(statement, table, request);
         WriteReply written = await(call, action);
         Optional<Item> attributes =
                 written.attributes().map(EncodedItem::item).filter(item -> !item.isEmpty());
@@ -109,9 +109,9 @@ record ExecuteStatementHandler(Core core) implements Operation.Handler<byte[]> {
 
     private WriteReply await(Call call, Action action) {
         try {
-            return core.await(call, by -> Statements.write(core.items(), action, by));
+            return core.await(call, by -> StatementRunner.write(core.items(), action, by));
         } catch (DynamoDbException e) {
-            throw new DynamoDbException(Statements.failure(action, e.error()));
+            throw new DynamoDbException(StatementRunner.failure(action, e.error()));
         }
     }
 

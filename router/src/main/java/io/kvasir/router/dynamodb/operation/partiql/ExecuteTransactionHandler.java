@@ -19,11 +19,11 @@ import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.error.ThrottleMapping;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity.Use;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -42,15 +42,15 @@ import java.util.SequencedMap;
 import java.util.stream.Collectors;
 
 /// The handler of ExecuteTransaction: either snapshot reads, or atomic writes and checks.
-record ExecuteTransactionHandler(Core core) implements Operation.Handler<byte[]> {
+record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte[]> {
     static final Shape.Structure INPUT =
             Shape.structure("ExecuteTransactionInput")
                     .require(
                             "TransactStatements",
                             Shape.listOf(
                                     Shape.structure("ParameterizedStatement")
-                                            .require("Statement", Statements.TEXT)
-                                            .with("Parameters", Statements.PARAMETERS)
+                                            .require("Statement", StatementRunner.TEXT)
+                                            .with("Parameters", StatementRunner.PARAMETERS)
                                             .with(
                                                     "ReturnValuesOnConditionCheckFailure",
                                                     Shapes.ON_CONDITION_FAILURE),
@@ -79,11 +79,11 @@ record ExecuteTransactionHandler(Core core) implements Operation.Handler<byte[]>
 
     /// Errors in parameters are reported as they are; errors in a statement include its index.
     private static List<Statement> statements(List<Structure> given) {
-        List<List<AttributeValue>> parameters = given.stream().map(Statements::parameters).toList();
+        List<List<AttributeValue>> parameters = given.stream().map(StatementRunner::parameters).toList();
         List<Statement> statements = new ArrayList<>();
         for (int i = 0; i < given.size(); i++) {
             try {
-                statements.add(Statements.parse(given.get(i), parameters.get(i)));
+                statements.add(StatementRunner.parse(given.get(i), parameters.get(i)));
             } catch (InvalidArgumentException e) {
                 throw invalid(i, String.valueOf(e.getMessage()));
             }
@@ -128,7 +128,7 @@ record ExecuteTransactionHandler(Core core) implements Operation.Handler<byte[]>
         if (select.index().isPresent()) {
             throw invalid(i, "Reads on indices are not supported within transactions.");
         }
-        Table table = Statements.table(core, call, select);
+        Table table = StatementRunner.table(core, call, select);
         try {
             return new KeyedSelect(select, table, ReadOptions.STRONG);
         } catch (InvalidArgumentException e) {
@@ -145,9 +145,9 @@ record ExecuteTransactionHandler(Core core) implements Operation.Handler<byte[]>
         for (int i = 0; i < statements.size(); i++) {
             Statement statement = statements.get(i);
             requireNoReturning(i, statement);
-            Table table = Statements.table(core, call, statement);
+            Table table = StatementRunner.table(core, call, statement);
             requireCondition(i, statement, table);
-            actions.add(Statements.action(statement, table, given.get(i)));
+            actions.add(StatementRunner.action(statement, table, given.get(i)));
         }
         TransactWrite write = new TransactWrite(actions, request.text("ClientRequestToken", ""));
         return switch (core.await(call, by -> core.items().transactWrite(write, by))) {
@@ -177,7 +177,7 @@ record ExecuteTransactionHandler(Core core) implements Operation.Handler<byte[]>
     /// Rejects an EXISTS that has a key but no further condition.
     private static void requireCondition(int i, Statement statement, Table table) {
         if (statement instanceof Statement.Exists exists
-                && Statements.checked(() -> exists.keyed(table.keySchema())).rest().isEmpty()) {
+                && StatementRunner.checked(() -> exists.keyed(table.keySchema())).rest().isEmpty()) {
             throw invalid(i, "EXISTS() must contain a single item read with additional condition");
         }
     }
@@ -226,7 +226,7 @@ record ExecuteTransactionHandler(Core core) implements Operation.Handler<byte[]>
             reasons.add(
                     isDuplicate
                             ? new CancellationReason(
-                                    "DuplicateItem", Statements.DUPLICATE, reason.item())
+                                    "DuplicateItem", StatementRunner.DUPLICATE, reason.item())
                             : reason);
         }
         String codes =

@@ -1,25 +1,25 @@
 package io.kvasir.router.dynamodb.operation.partiql;
 
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import java.util.List;
 
 /// The list of PartiQL operations.
 public final class PartiqlOperations {
     private PartiqlOperations() {}
 
-    public static List<Operation> all(Core core) {
+    public static List<ApiOperation> all(Core core) {
         // The guard prechecks each statement once it is parsed, before its table is looked up.
         AccessRule rule = AccessRule.IN_DATA_PLANE;
         return List.of(
-                Operation.blocking(
+                ApiOperation.blocking(
                         ExecuteStatementHandler.INPUT, rule, new ExecuteStatementHandler(core)),
-                Operation.blocking(
+                ApiOperation.blocking(
                         BatchExecuteStatementHandler.INPUT,
                         rule,
                         new BatchExecuteStatementHandler(core)),
-                Operation.blocking(
+                ApiOperation.blocking(
                         ExecuteTransactionHandler.INPUT,
                         rule,
                         new ExecuteTransactionHandler(core)));

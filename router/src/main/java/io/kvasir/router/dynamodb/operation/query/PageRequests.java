@@ -13,7 +13,7 @@ import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Requests;
-import io.kvasir.router.dynamodb.validation.Expressions;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.routing.request.ByIndex;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.Page;
@@ -112,7 +112,7 @@ final class PageRequests {
         }
     }
 
-    static PageOptions options(Structure request, Expressions expressions) {
+    static PageOptions options(Structure request, ValidatedExpressions expressions) {
         @Nullable AttributeMap start = request.attributes("ExclusiveStartKey");
         @Nullable Long limit = request.whole("Limit");
         Optional<Item> startKey = start == null ? Optional.empty() : Optional.of(start.item());

@@ -10,13 +10,13 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.Query;
@@ -25,7 +25,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of Query.
-record QueryHandler(Core core) implements Operation.Handler<byte[]> {
+record QueryHandler(Core core) implements ApiOperation.Handler<byte[]> {
     static final Shape.Structure INPUT =
             Shape.structure("QueryInput")
                     .with("Select", Shapes.SELECT)
@@ -62,9 +62,9 @@ record QueryHandler(Core core) implements Operation.Handler<byte[]> {
                     "Either the KeyConditions or KeyConditionExpression parameter must be specified"
                             + " in the request.");
         }
-        Expressions checked = core.expressions().check(request, Wording.BARE);
+        ValidatedExpressions checked = core.expressions().check(request, Wording.BARE);
         LegacyParameters.checkConditions(request, "KeyConditions", Wording.BARE);
-        Expressions expressions = LegacyParameters.rewritten(request, checked);
+        ValidatedExpressions expressions = LegacyParameters.rewritten(request, checked);
         PageRequests.checkSelect(request, ValueCheck.ENVELOPE);
         Table table = core.serving(call, Core.name(request.text("TableName", "")));
         ItemOrder order = PageRequests.order(request, table);
@@ -80,7 +80,7 @@ record QueryHandler(Core core) implements Operation.Handler<byte[]> {
                 request, order, core.await(call, by -> core.items().query(query, by)));
     }
 
-    private static void checkTable(Structure request, Expressions expressions, ItemOrder order) {
+    private static void checkTable(Structure request, ValidatedExpressions expressions, ItemOrder order) {
         PageRequests.checkStartKey(request, order, PageRequests.INVALID_START);
         // DynamoDB checks each attribute of the start key together with its key condition.
         order.partitionKey().forEach(key -> PageRequests.checkStartAttribute(request, key));

@@ -1,8 +1,8 @@
 package io.kvasir.router.dynamodb.operation.query;
 
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
 import java.util.List;
 
@@ -10,17 +10,17 @@ import java.util.List;
 public final class QueryOperations {
     private QueryOperations() {}
 
-    public static List<Operation> all(Core core) {
+    public static List<ApiOperation> all(Core core) {
         return List.of(
-                Operation.blocking(QueryHandler.INPUT, AccessRule.PRECHECK, new QueryHandler(core))
+                ApiOperation.blocking(QueryHandler.INPUT, AccessRule.PRECHECK, new QueryHandler(core))
                         .checkingFirst(request -> ParameterCheck.operator(request, ""))
-                        .costing(Operation.Cost.LARGE_READ),
-                Operation.blocking(ScanHandler.INPUT, AccessRule.PRECHECK, new ScanHandler(core))
-                        .costing(Operation.Cost.LARGE_READ),
-                Operation.blocking(
+                        .costing(ApiOperation.Cost.LARGE_READ),
+                ApiOperation.blocking(ScanHandler.INPUT, AccessRule.PRECHECK, new ScanHandler(core))
+                        .costing(ApiOperation.Cost.LARGE_READ),
+                ApiOperation.blocking(
                                 SearchVectorsHandler.INPUT,
                                 AccessRule.PRECHECK,
                                 new SearchVectorsHandler(core))
-                        .costing(Operation.Cost.LARGE_READ));
+                        .costing(ApiOperation.Cost.LARGE_READ));
     }
 }

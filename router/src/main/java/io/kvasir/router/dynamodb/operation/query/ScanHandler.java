@@ -6,13 +6,13 @@ import io.kvasir.model.table.Table;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.Scan;
@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of Scan.
-record ScanHandler(Core core) implements Operation.Handler<byte[]> {
+record ScanHandler(Core core) implements ApiOperation.Handler<byte[]> {
     static final Shape.Structure INPUT =
             Shape.structure("ScanInput")
                     .with("Select", Shapes.SELECT)
@@ -52,7 +52,7 @@ record ScanHandler(Core core) implements Operation.Handler<byte[]> {
         LegacyParameters.checkConditions(request, "ScanFilter", Wording.OLDER);
         ValueCheck.startKey(request.attributes("ExclusiveStartKey"), Wording.OLDER);
         checkSegments(request);
-        Expressions expressions =
+        ValidatedExpressions expressions =
                 LegacyParameters.rewritten(
                         request, core.expressions().check(request, Wording.OLDER));
         PageRequests.checkSelect(request, "");

@@ -9,14 +9,14 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.AttributeInput;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.Expressions;
 import io.kvasir.router.dynamodb.validation.ParameterCheck;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.ReadOptions;
@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Objects;
 
 /// The handler of SearchVectors.
-record SearchVectorsHandler(Core core) implements Operation.Handler<byte[]> {
+record SearchVectorsHandler(Core core) implements ApiOperation.Handler<byte[]> {
     static final Shape.Structure INPUT =
             Shape.structure("SearchVectorsInput")
                     .require("TableName", Shapes.TABLE)
@@ -69,7 +69,7 @@ record SearchVectorsHandler(Core core) implements Operation.Handler<byte[]> {
         });
     }
 
-    private static SearchVectors search(Structure request, Expressions expressions) {
+    private static SearchVectors search(Structure request, ValidatedExpressions expressions) {
         List<AttributeInput> components = request.attributeList("SearchVector");
         components.forEach(component -> ValueCheck.value(component, Wording.BARE));
         try {

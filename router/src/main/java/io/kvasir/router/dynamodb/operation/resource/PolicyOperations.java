@@ -18,10 +18,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Emulation;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -47,11 +47,11 @@ public record PolicyOperations(Core core, TableArn here) {
         return Shape.structure(name).require("ResourceArn", Shapes.RESOURCE_ARN);
     }
 
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         return List.of(
-                Operation.blocking(PUT, PolicyOperations::authorizePut, this::put),
-                Operation.blocking(GET, AccessRule.on(ResourceArn::resource), this::get),
-                Operation.blocking(DELETE, AccessRule.on(ResourceArn::resource), this::delete));
+                ApiOperation.blocking(PUT, PolicyOperations::authorizePut, this::put),
+                ApiOperation.blocking(GET, AccessRule.on(ResourceArn::resource), this::get),
+                ApiOperation.blocking(DELETE, AccessRule.on(ResourceArn::resource), this::delete));
     }
 
     private static void authorizePut(String action, Structure request, RequestGuard guard) {

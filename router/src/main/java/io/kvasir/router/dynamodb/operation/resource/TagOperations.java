@@ -10,11 +10,11 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.CustomerKey;
 import io.kvasir.router.dynamodb.operation.Forwarding;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -41,7 +41,7 @@ public record TagOperations(Core core, TableArn here) {
                     .require("ResourceArn", Shapes.RESOURCE_ARN)
                     .with("NextToken", Shape.text());
 
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         return List.of(
                 operation(TAG, TagOperations::authorizeTag, this::tag)
                         .forwardedAs(_ -> Forwarding.WRITE),
@@ -51,9 +51,9 @@ public record TagOperations(Core core, TableArn here) {
                         .forwardedAs(_ -> Forwarding.READ));
     }
 
-    private Operation operation(
-            Shape.Structure input, AccessRule rule, Operation.Handler<byte[]> handler) {
-        Operation operation = Operation.blocking(input, rule, handler);
+    private ApiOperation operation(
+            Shape.Structure input, AccessRule rule, ApiOperation.Handler<byte[]> handler) {
+        ApiOperation operation = ApiOperation.blocking(input, rule, handler);
         return operation.withConstraints(request -> {
             String arn = ResourceArn.requireArn(request, operation.name(), here);
             ConstraintCheck.check(request);

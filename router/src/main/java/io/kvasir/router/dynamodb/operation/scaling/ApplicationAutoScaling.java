@@ -12,9 +12,9 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.throughput.AutoScalingSettings;
 import io.kvasir.routing.TableAdmin.TablePage;
@@ -45,21 +45,21 @@ public record ApplicationAutoScaling(Core core, TableArn arn) {
     private static final int TABLES_AT_ONCE = 100;
     private static final byte[] EMPTY = JsonReply.object(_ -> {});
 
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         AccessRule change = ApplicationAutoScaling::authorizeChange;
         AccessRule describe = ApplicationAutoScaling::authorizeDescribe;
         AccessRule listTags =
                 (_, _, guard) ->
                         guard.require(Permission.dynamoDb("ListTagsOfResource", Resource.ACCOUNT));
         return Stream.of(
-                        Operation.blocking(ScalingShapes.REGISTER, change, this::register),
-                        Operation.blocking(ScalingShapes.DEREGISTER, change, this::deregister),
-                        Operation.blocking(ScalingShapes.PUT_POLICY, change, this::putPolicy),
-                        Operation.blocking(ScalingShapes.DELETE_POLICY, change, this::deletePolicy),
-                        Operation.blocking(ScalingShapes.DESCRIBE_TARGETS, describe, this::targets),
-                        Operation.blocking(
+                        ApiOperation.blocking(ScalingShapes.REGISTER, change, this::register),
+                        ApiOperation.blocking(ScalingShapes.DEREGISTER, change, this::deregister),
+                        ApiOperation.blocking(ScalingShapes.PUT_POLICY, change, this::putPolicy),
+                        ApiOperation.blocking(ScalingShapes.DELETE_POLICY, change, this::deletePolicy),
+                        ApiOperation.blocking(ScalingShapes.DESCRIBE_TARGETS, describe, this::targets),
+                        ApiOperation.blocking(
                                 ScalingShapes.DESCRIBE_POLICIES, describe, this::policies),
-                        Operation.blocking(ScalingShapes.LIST_TAGS, listTags, (_, _) -> noTags()))
+                        ApiOperation.blocking(ScalingShapes.LIST_TAGS, listTags, (_, _) -> noTags()))
                 .map(operation -> operation.inService(SERVICE))
                 .toList();
     }

@@ -3,9 +3,9 @@ package io.kvasir.router.dynamodb.operation.stream;
 import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.table.TableDescription;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of DescribeStream.
-record DescribeStreamHandler(Core core, TableArn arns) implements Operation.Handler<byte[]> {
+record DescribeStreamHandler(Core core, TableArn arns) implements ApiOperation.Handler<byte[]> {
     private static final int SHARDS_MAX = 100;
     private static final double MILLIS = 1000.0;
     static final Shape.Structure INPUT =

@@ -5,9 +5,9 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.streams.Change;
@@ -18,7 +18,7 @@ import java.time.InstantSource;
 
 /// The handler of GetRecords.
 record GetRecordsHandler(Core core, TableArn arns, ShardCache shards, InstantSource clock)
-        implements Operation.Handler<byte[]> {
+        implements ApiOperation.Handler<byte[]> {
     private static final int RECORDS_MAX = 1000;
     private static final int ITERATOR_CHARS_MAX = 2048;
     static final Shape.Structure INPUT =

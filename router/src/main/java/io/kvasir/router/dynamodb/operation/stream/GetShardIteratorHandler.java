@@ -5,9 +5,9 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.streams.Position;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The handler of GetShardIterator.
 record GetShardIteratorHandler(Core core, TableArn arns, ShardCache shards, InstantSource clock)
-        implements Operation.Handler<byte[]> {
+        implements ApiOperation.Handler<byte[]> {
     private static final double MILLIS = 1000.0;
     static final Shape.Structure INPUT =
             Shape.structure("GetShardIteratorInput")

@@ -7,9 +7,9 @@ import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of ListStreams, which lists streams by table, newest first.
-record ListStreamsHandler(Core core, TableArn arns) implements Operation.Handler<byte[]> {
+record ListStreamsHandler(Core core, TableArn arns) implements ApiOperation.Handler<byte[]> {
     private static final int STREAMS_MAX = 100;
     private static final int TABLES_MAX = 100;
     static final Shape.Structure INPUT =

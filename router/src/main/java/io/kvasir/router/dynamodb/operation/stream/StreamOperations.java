@@ -3,8 +3,8 @@ package io.kvasir.router.dynamodb.operation.stream;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.validation.ConstraintCheck;
@@ -20,7 +20,7 @@ public final class StreamOperations {
 
     private StreamOperations() {}
 
-    public static List<Operation> all(Core core, TableArn arn, InstantSource clock) {
+    public static List<ApiOperation> all(Core core, TableArn arn, InstantSource clock) {
         ShardCache shards = new ShardCache();
         AccessRule onStream = AccessRule.on(request -> stream(request.text("StreamArn", "")));
         return List.of(
@@ -40,13 +40,13 @@ public final class StreamOperations {
                                 GetRecordsHandler.INPUT,
                                 AccessRule.on(request -> stream(request.text("ShardIterator", ""))),
                                 new GetRecordsHandler(core, arn, shards, clock))
-                        .costing(Operation.Cost.LARGE_READ));
+                        .costing(ApiOperation.Cost.LARGE_READ));
     }
 
     /// The Streams API has its own target prefix, and omits the invalid values from its messages.
-    private static Operation operation(
-            Shape.Structure input, AccessRule rule, Operation.Handler<byte[]> handler) {
-        return Operation.blocking(input, rule, handler)
+    private static ApiOperation operation(
+            Shape.Structure input, AccessRule rule, ApiOperation.Handler<byte[]> handler) {
+        return ApiOperation.blocking(input, rule, handler)
                 .inService("DynamoDBStreams_20120810")
                 .withConstraints(ConstraintCheck::checkWithoutValues);
     }

@@ -24,10 +24,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Emulation;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.Unsupported;
 import io.kvasir.router.dynamodb.operation.resource.PolicyOperations;
@@ -42,7 +42,7 @@ import java.util.Optional;
 
 /// The handler of CreateTable.
 public record CreateTableHandler(Core core, TableArn arn, InstantSource clock)
-        implements Operation.Handler<byte[]> {
+        implements ApiOperation.Handler<byte[]> {
     static final Shape.Structure INPUT =
             TableSettingMember.addedTo(
                     structure("CreateTableInput")

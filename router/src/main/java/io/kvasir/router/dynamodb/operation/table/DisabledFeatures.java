@@ -10,18 +10,18 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import java.util.List;
 
 /// The operations that read features which Kvasir does not have. Infrastructure tools call them for
 /// every table, so they respond as DynamoDB does when the feature is not in use.
 public record DisabledFeatures(Core core) {
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         return List.of(
-                Operation.blocking(
+                ApiOperation.blocking(
                         structure("ListGlobalTablesInput")
                                 .with("ExclusiveStartGlobalTableName", Shapes.NEW_TABLE)
                                 .with("Limit", integer(1, Integer.MAX_VALUE))
@@ -30,7 +30,7 @@ public record DisabledFeatures(Core core) {
                         (_, _) -> listGlobalTables()),
                 globalTableNotFound("DescribeGlobalTableInput"),
                 globalTableNotFound("DescribeGlobalTableSettingsInput"),
-                Operation.blocking(
+                ApiOperation.blocking(
                         structure("DescribeKinesisStreamingDestinationInput")
                                 .require("TableName", Shapes.TABLE),
                         AccessRule.ON_TABLE,
@@ -44,8 +44,8 @@ public record DisabledFeatures(Core core) {
         });
     }
 
-    private static Operation globalTableNotFound(String input) {
-        return Operation.blocking(
+    private static ApiOperation globalTableNotFound(String input) {
+        return ApiOperation.blocking(
                 structure(input).require("GlobalTableName", Shapes.NEW_TABLE),
                 AccessRule.ON_ACCOUNT,
                 (request, _) -> {

@@ -8,10 +8,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Forwarding;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -34,24 +34,24 @@ public record TableOperations(
     private static final Shape.Structure DELETE =
             Shape.structure("DeleteTableInput").require("TableName", Shapes.TABLE);
 
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         return List.of(
-                Operation.blocking(
+                ApiOperation.blocking(
                                 CreateTableHandler.INPUT,
                                 CreateTableHandler::authorize,
                                 new CreateTableHandler(core, arn, clock))
                         .checkingFirst(CreateTableHandler::checkName),
-                Operation.blocking(DESCRIBE, AccessRule.ON_TABLE, this::describe)
+                ApiOperation.blocking(DESCRIBE, AccessRule.ON_TABLE, this::describe)
                         .checkingFirst(TableNameCheck::requireLength)
                         .forwardedAs(_ -> Forwarding.READ_WITH_FALLBACK),
-                Operation.blocking(LIST, AccessRule.on(_ -> Resource.TABLES), this::list),
-                Operation.blocking(
+                ApiOperation.blocking(LIST, AccessRule.on(_ -> Resource.TABLES), this::list),
+                ApiOperation.blocking(
                                 UpdateTableHandler.INPUT,
                                 UpdateTableHandler::authorize,
                                 new UpdateTableHandler(core, replicas, arn, clock))
                         .checkingFirst(TableNameCheck::requireLength)
                         .forwardedAs(UpdateTableHandler::forwarding),
-                Operation.blocking(DELETE, AccessRule.ON_TABLE, this::delete)
+                ApiOperation.blocking(DELETE, AccessRule.ON_TABLE, this::delete)
                         .checkingFirst(TableNameCheck::requireLength));
     }
 

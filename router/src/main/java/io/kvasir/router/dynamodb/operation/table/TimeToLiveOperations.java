@@ -8,9 +8,9 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import java.util.List;
@@ -33,11 +33,11 @@ public record TimeToLiveOperations(Core core) {
                                                             1, Limits.KEY_ATTRIBUTE_NAME_BYTES_MAX))
                                     .require("Enabled", Shape.flag()));
 
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         return List.of(
-                Operation.blocking(DESCRIBE, AccessRule.ON_TABLE, this::describe)
+                ApiOperation.blocking(DESCRIBE, AccessRule.ON_TABLE, this::describe)
                         .checkingFirst(TableNameCheck::requireLength),
-                Operation.blocking(UPDATE, AccessRule.ON_TABLE, this::update)
+                ApiOperation.blocking(UPDATE, AccessRule.ON_TABLE, this::update)
                         .checkingFirst(TableNameCheck::requireLength));
     }
 

@@ -16,10 +16,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Forwarding;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.Unsupported;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The handler of UpdateTable.
 record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, InstantSource clock)
-        implements Operation.Handler<byte[]> {
+        implements ApiOperation.Handler<byte[]> {
     private static final String INVALID = "One or more parameter values were invalid: ";
     static final Shape.Structure INPUT =
             ReplicaUpdates.addedTo(

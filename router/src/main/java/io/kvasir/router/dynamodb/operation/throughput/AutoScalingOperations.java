@@ -17,9 +17,9 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
@@ -69,11 +69,11 @@ public final class AutoScalingOperations {
         this.region = region;
     }
 
-    public static List<Operation> all(Core core, TableArn arn) {
+    public static List<ApiOperation> all(Core core, TableArn arn) {
         AutoScalingOperations scaling = new AutoScalingOperations(core, arn.region());
         return List.of(
-                Operation.blocking(UPDATE, AccessRule.ON_TABLE, scaling::update),
-                Operation.blocking(DESCRIBE, AccessRule.ON_TABLE, scaling::describe));
+                ApiOperation.blocking(UPDATE, AccessRule.ON_TABLE, scaling::update),
+                ApiOperation.blocking(DESCRIBE, AccessRule.ON_TABLE, scaling::describe));
     }
 
     private byte[] describe(Structure request, Call call) {

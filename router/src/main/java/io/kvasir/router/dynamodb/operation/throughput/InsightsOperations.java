@@ -17,9 +17,9 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.routing.TableAdmin;
@@ -66,12 +66,12 @@ public final class InsightsOperations {
         this.core = core;
     }
 
-    public static List<Operation> all(Core core) {
+    public static List<ApiOperation> all(Core core) {
         InsightsOperations insights = new InsightsOperations(core);
         return List.of(
-                Operation.blocking(UPDATE, AccessRule.ON_TABLE, insights::update),
-                Operation.blocking(DESCRIBE, AccessRule.ON_TABLE, insights::describe),
-                Operation.blocking(
+                ApiOperation.blocking(UPDATE, AccessRule.ON_TABLE, insights::update),
+                ApiOperation.blocking(DESCRIBE, AccessRule.ON_TABLE, insights::describe),
+                ApiOperation.blocking(
                         LIST,
                         AccessRule.on(request -> AccessRule.listed(request, "TableName")),
                         insights::list));

@@ -13,14 +13,14 @@ import io.kvasir.router.dynamodb.error.ThrottleMapping;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.Expressions;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.GetItem;
@@ -34,7 +34,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 
 /// The handler of TransactGetItems.
-record TransactGetItemsHandler(Core core) implements Operation.Handler<byte[]> {
+record TransactGetItemsHandler(Core core) implements ApiOperation.Handler<byte[]> {
     static final Shape.Structure INPUT =
             Shape.structure("TransactGetItemsInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
@@ -115,7 +115,7 @@ record TransactGetItemsHandler(Core core) implements Operation.Handler<byte[]> {
     private GetItem get(Structure get) {
         AttributeMap key = Objects.requireNonNull(get.attributes("Key"));
         ValueCheck.values(key, Wording.OLDER);
-        Expressions expressions = core.expressions().check(get, Wording.OLDER);
+        ValidatedExpressions expressions = core.expressions().check(get, Wording.OLDER);
         return new GetItem(
                 Core.name(get.text("TableName", "")),
                 key.item(),

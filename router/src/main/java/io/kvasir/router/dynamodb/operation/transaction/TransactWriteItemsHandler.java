@@ -13,16 +13,16 @@ import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.json.ValueFault;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.CollectionMetrics;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity.Use;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
-import io.kvasir.router.dynamodb.validation.Expressions;
+import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.request.DeleteItem;
@@ -42,7 +42,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 
 /// The handler of TransactWriteItems.
-record TransactWriteItemsHandler(Core core) implements Operation.Handler<byte[]> {
+record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte[]> {
     private static final List<String> KINDS = List.of("ConditionCheck", "Put", "Delete", "Update");
     static final Shape.Structure INPUT =
             Shape.structure("TransactWriteItemsInput")
@@ -178,7 +178,7 @@ record TransactWriteItemsHandler(Core core) implements Operation.Handler<byte[]>
         Structure action = Objects.requireNonNull(item.structure(kind));
         AttributeMap attributes =
                 Objects.requireNonNull(action.attributes(kind.equals("Put") ? "Item" : "Key"));
-        Expressions expressions = checked(action, attributes, kind.equals("Put"));
+        ValidatedExpressions expressions = checked(action, attributes, kind.equals("Put"));
         TableName table = Core.name(action.text("TableName", ""));
         WriteOptions options =
                 new WriteOptions(
@@ -204,14 +204,14 @@ record TransactWriteItemsHandler(Core core) implements Operation.Handler<byte[]>
     }
 
     /// Very deep nesting is reported only after the expressions have been checked.
-    private Expressions checked(Structure action, AttributeMap attributes, boolean isItem) {
+    private ValidatedExpressions checked(Structure action, AttributeMap attributes, boolean isItem) {
         boolean isDeep =
                 attributes.fault() != null
                         && attributes.fault().kind() == ValueFault.Kind.DEEP_NESTING;
         if (!isDeep || attributes.values().containsKey("")) {
             checkValues(attributes, isItem);
         }
-        Expressions expressions = core.expressions().check(action, Wording.OLDER);
+        ValidatedExpressions expressions = core.expressions().check(action, Wording.OLDER);
         checkValues(attributes, isItem);
         return expressions;
     }

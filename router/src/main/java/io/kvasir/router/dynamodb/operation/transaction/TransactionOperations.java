@@ -3,8 +3,8 @@ package io.kvasir.router.dynamodb.operation.transaction;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.shape.Shape;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionOperations {
     private TransactionOperations() {}
 
-    public static List<Operation> all(Core core) {
+    public static List<ApiOperation> all(Core core) {
         AccessRule precheck = (_, request, guard) -> precheckActions(request, guard);
         return List.of(
-                Operation.blocking(
+                ApiOperation.blocking(
                                 TransactGetItemsHandler.INPUT,
                                 precheck,
                                 new TransactGetItemsHandler(core))
-                        .costing(Operation.Cost.LARGE_READ),
-                Operation.blocking(
+                        .costing(ApiOperation.Cost.LARGE_READ),
+                ApiOperation.blocking(
                         TransactWriteItemsHandler.INPUT,
                         precheck,
                         new TransactWriteItemsHandler(core)));

@@ -24,10 +24,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.AccessRule;
+import io.kvasir.router.dynamodb.operation.ApiOperation;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
-import io.kvasir.router.dynamodb.operation.Operation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.dynamodb.operation.table.CreateTableHandler;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -104,7 +104,7 @@ public final class TransferOperations {
                                 "EndTime"));
     }
 
-    public List<Operation> all() {
+    public List<ApiOperation> all() {
         AccessRule listing = AccessRule.on(request -> AccessRule.listed(request, "TableArn"));
         return List.of(
                 operation(
@@ -129,7 +129,7 @@ public final class TransferOperations {
                         AccessRule.on(request -> child("import", request.text("ImportArn", ""))),
                         imports,
                         (request, _) -> describe(imports, request)),
-                Operation.blocking(
+                ApiOperation.blocking(
                         TransferShapes.LIST_EXPORTS,
                         listing,
                         (request, call) ->
@@ -143,7 +143,7 @@ public final class TransferOperations {
                                                         call,
                                                         "MaxResults",
                                                         "ExportSummaries"))),
-                Operation.blocking(
+                ApiOperation.blocking(
                         TransferShapes.LIST_IMPORTS,
                         listing,
                         (request, call) ->
@@ -159,12 +159,12 @@ public final class TransferOperations {
                                                         "ImportSummaryList"))));
     }
 
-    private Operation operation(
+    private ApiOperation operation(
             Shape.Structure input,
             AccessRule rule,
             Kind kind,
             BiFunction<Structure, Caller, ObjectNode> handler) {
-        return Operation.blocking(
+        return ApiOperation.blocking(
                 input, rule, (request, call) -> run(kind, call, by -> handler.apply(request, by)));
     }
 

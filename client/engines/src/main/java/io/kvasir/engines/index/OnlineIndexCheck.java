@@ -1,0 +1,286 @@
+package io.kvasir.engines.index;
+
+import io.kvasir.client.BatchGet;
+import io.kvasir.client.DeadlineExceededException;
+import io.kvasir.client.Expiry;
+import io.kvasir.client.GetItem;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.PageResult;
+import io.kvasir.client.Scan;
+import io.kvasir.client.TableDescription;
+import io.kvasir.client.TableIndex;
+import io.kvasir.client.UnavailableException;
+import io.kvasir.model.Limits;
+import io.kvasir.model.item.Item;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/// An online consistency check of a secondary index. Looks up each item in the index and each entry
+/// in the table. Both scans are strong, so they cover every earlier write. Mismatches are rechecked
+/// with strong reads, which wait for the index to catch up.
+public final class OnlineIndexCheck {
+    /// The check stops after this many differences.
+    public static final int DIFFERENCES_MAX = 1_000;
+
+    private static final int SEGMENTS = 4;
+    private static final int REQUESTS_MAX = 64;
+    private static final int PAGE_ITEMS = 1_000;
+    private static final int SUSPECTS_MAX = 1_000;
+    private static final int CHANGES_MAX = 20;
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    /// An item that is unchanged for this many reads did not change while its entry was read.
+    private static final int STABLE_READS = 3;
+
+    /// The longest time that an expired item is hidden before it is deleted.
+    private static final Duration HIDDEN_MAX = Duration.ofMinutes(1);
+
+    private final KvasirClient client;
+    private final TableDescription table;
+    private final IndexView view;
+    private final IndexEntries entries;
+    private final Duration timeout;
+    private final Duration hidden;
+    private final Semaphore requests = new Semaphore(REQUESTS_MAX);
+    private final AtomicLong read = new AtomicLong();
+    private final List<Suspect> suspects = new ArrayList<>();
+    private final List<Difference> differences = new ArrayList<>();
+    private final AtomicLong unsettled = new AtomicLong();
+
+    /// A mismatch from the first pass.
+    ///
+    /// @param shown an entry that is not a projection of its item; empty if an item's entry was
+    ///   missing
+    private record Suspect(Item key, Optional<Item> shown) {}
+
+    /// A mismatch that persists although the item no longer changes.
+    ///
+    /// @param key the item's key
+    /// @param expected the entry that the index should have
+    /// @param shown the entries found for the item
+    public record Difference(Item key, Optional<Item> expected, List<Item> shown) {
+        public Difference {
+            shown = List.copyOf(shown);
+        }
+    }
+
+    /// The result of a check.
+    ///
+    /// @param read the number of items and entries read
+    /// @param differences at most slightly more than `DIFFERENCES_MAX`
+    /// @param unsettled the number of mismatched items that kept changing, so could not be judged
+    public record Result(long read, List<Difference> differences, long unsettled) {
+        public Result {
+            differences = List.copyOf(differences);
+        }
+    }
+
+    /// @param client not closed by this class
+    /// @param timeout how long to wait for a lagging index
+    public OnlineIndexCheck(
+            KvasirClient client, TableDescription table, TableIndex index, Duration timeout) {
+        this.client = client;
+        this.table = table;
+        this.view = new IndexView(table, index);
+        this.entries = new IndexEntries(client, table, view);
+        this.timeout = timeout;
+        boolean isExpiring = client.describeExpiry(table.name()).status() != Expiry.Status.DISABLED;
+        this.hidden = isExpiring ? HIDDEN_MAX : Duration.ZERO;
+    }
+
+    /// The number of items and entries read so far.
+    public long read() {
+        return read.get();
+    }
+
+    /// Call at most once.
+    public Result run() {
+        Scan scan = Scan.of(table.name()).limit(PAGE_ITEMS).strong();
+        walk(scan, this::findEntries);
+        walk(scan.index(view.index().name()), this::findItems);
+        settle();
+        return new Result(read(), differences, unsettled.get());
+    }
+
+    private void walk(Scan scan, Consumer<List<Item>> look) {
+        each(
+                IntStream.range(0, SEGMENTS).mapToObj(i -> scan.segment(i, SEGMENTS)).toList(),
+                segment -> {
+                    Optional<Scan> next = Optional.of(segment);
+                    while (next.isPresent() && !isOver()) {
+                        Scan request = next.get();
+                        PageResult page = whenCaughtUp(() -> client.scan(request));
+                        look.accept(page.items());
+                        read.addAndGet(page.items().size());
+                        next = page.next().map(segment::startingAt);
+                    }
+                });
+    }
+
+    private synchronized boolean isOver() {
+        return differences.size() >= DIFFERENCES_MAX;
+    }
+
+    private void findEntries(List<Item> items) {
+        each(
+                items,
+                item -> {
+                    Optional<Item> entry = view.of(item);
+                    if (entry.isPresent()
+                            && !throttled(() -> entries.at(entry.get(), false)).equals(entry)) {
+                        suspect(new Suspect(view.key(item), Optional.empty()));
+                    }
+                });
+    }
+
+    private void findItems(List<Item> shown) {
+        for (int i = 0; i < shown.size(); i += Limits.BATCH_GET_KEYS_MAX) {
+            List<Item> some =
+                    shown.subList(i, Math.min(i + Limits.BATCH_GET_KEYS_MAX, shown.size()));
+            List<Item> keys = some.stream().map(view::key).distinct().toList();
+            Map<Item, Item> items = new HashMap<>();
+            throttled(() -> client.batchGet(BatchGet.from(table.name(), keys).strong()))
+                    .items()
+                    .getOrDefault(table.name(), List.of())
+                    .forEach(item -> items.put(view.key(item), item));
+            for (Item entry : some) {
+                Item item = items.get(view.key(entry));
+                if (item == null || !view.of(item).equals(Optional.of(entry))) {
+                    suspect(new Suspect(view.key(entry), Optional.of(entry)));
+                }
+            }
+        }
+    }
+
+    private synchronized void suspect(Suspect suspect) {
+        suspects.add(suspect);
+        if (suspects.size() >= SUSPECTS_MAX) {
+            settle();
+        }
+    }
+
+    private synchronized void settle() {
+        List<Suspect> now = List.copyOf(suspects);
+        suspects.clear();
+        List<Difference> found = Collections.synchronizedList(new ArrayList<>());
+        each(now, suspect -> settled(suspect).ifPresent(found::add));
+        differences.addAll(found);
+    }
+
+    /// Rechecks a mismatch until it resolves or the item is stable.
+    ///
+    /// @return empty if the index turns out correct, or the item keeps changing
+    private Optional<Difference> settled(Suspect suspect) throws InterruptedException {
+        Optional<Item> before = Optional.empty();
+        long since = System.nanoTime();
+        int changes = 0;
+        Optional<Difference> seen = Optional.empty();
+        for (int looks = 0; ; looks++) {
+            Optional<Item> item =
+                    throttled(() ->
+                            client.get(GetItem.from(table.name(), suspect.key).strong()).item());
+            if (!item.equals(before)) {
+                before = item;
+                since = System.nanoTime();
+                looks = 0;
+                if (++changes > CHANGES_MAX) {
+                    unsettled.incrementAndGet();
+                    return Optional.empty();
+                }
+            } else if (looks >= STABLE_READS
+                    && (item.isPresent() || System.nanoTime() - since > hidden.toNanos())) {
+                return seen;
+            }
+            Optional<Item> expected = item.flatMap(view::of);
+            List<Item> shown = new ArrayList<>();
+            if (expected.isPresent()) {
+                entry(expected.get()).ifPresent(shown::add);
+            }
+            if (suspect.shown.isPresent()) {
+                entry(suspect.shown.get())
+                        .filter(entry -> !shown.contains(entry))
+                        .ifPresent(shown::add);
+            }
+            if (shown.equals(expected.stream().toList())) {
+                return Optional.empty();
+            }
+            seen = Optional.of(new Difference(suspect.key, expected, shown));
+            Thread.sleep(PAUSE);
+        }
+    }
+
+    private Optional<Item> entry(Item entry) throws InterruptedException {
+        return whenCaughtUp(() -> entries.at(entry, true));
+    }
+
+    /// Runs a strong read, retrying while the index lags.
+    private <T> T whenCaughtUp(Supplier<T> request) throws InterruptedException {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                return throttled(request);
+            } catch (UnavailableException | DeadlineExceededException e) {
+                if (System.nanoTime() - start > timeout.toNanos()) {
+                    throw e;
+                }
+            }
+            Thread.sleep(PAUSE);
+        }
+    }
+
+    private <T> T throttled(Supplier<T> request) {
+        requests.acquireUninterruptibly();
+        try {
+            return request.get();
+        } finally {
+            requests.release();
+        }
+    }
+
+    private interface Probe<T> {
+        void at(T one) throws InterruptedException;
+    }
+
+    /// Processes all elements concurrently.
+    private static <T> void each(List<T> all, Probe<T> look) {
+        ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            List<Future<?>> looks = new ArrayList<>();
+            for (T one : all) {
+                looks.add(
+                        workers.submit(() -> {
+                            look.at(one);
+                            return null;
+                        }));
+            }
+            for (Future<?> each : looks) {
+                each.get();
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failed
+                    ? failed
+                    : new CompletionException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CompletionException(e);
+        } finally {
+            // After a failure, cancel the remaining tasks.
+            workers.shutdownNow();
+        }
+    }
+}

@@ -1,8 +1,0 @@
-package io.kvasir.routing.execute.step;
-
-import io.kvasir.model.Bytes;
-
-/// A locked key, as the prepare step reported it.
-///
-/// @param version 0 if unknown
-public record LockedKey(Bytes key, long version) {}

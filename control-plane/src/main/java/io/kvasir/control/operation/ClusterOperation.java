@@ -1,0 +1,88 @@
+package io.kvasir.control.operation;
+
+import io.kvasir.model.partition.PartitionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// A running or ended cluster operation.
+///
+/// @param subject a partition or a node
+/// @param goal the intended result
+/// @param step the current step, or what it waits for
+/// @param begunAt when it was requested or first seen
+/// @param bytesDone,bytesTotal copy progress; 0 if nothing is copied or it is unknown
+/// @param other the partition that a split creates or a merge removes
+public record ClusterOperation(
+        Kind kind,
+        String subject,
+        String goal,
+        String step,
+        Instant begunAt,
+        Optional<Instant> endedAt,
+        long bytesDone,
+        long bytesTotal,
+        Optional<PartitionId> other) {
+    /// An operation that involves no second partition.
+    public ClusterOperation(
+            Kind kind,
+            String subject,
+            String goal,
+            String step,
+            Instant begunAt,
+            Optional<Instant> endedAt,
+            long bytesDone,
+            long bytesTotal) {
+        this(kind, subject, goal, step, begunAt, endedAt, bytesDone, bytesTotal, Optional.empty());
+    }
+
+    public enum Kind {
+        SPLIT,
+        MOVE,
+        REPAIR,
+        DRAIN,
+        LEADER,
+        MERGE,
+        UNDRAIN,
+        REMOVE,
+        BACKFILL,
+        MAINTENANCE
+    }
+
+    /// The identity of an operation. Its other fields change as it progresses.
+    public record Key(Kind kind, String subject, String goal) {}
+
+    public Key key() {
+        return new Key(kind, subject, goal);
+    }
+
+    /// The remaining time, estimated from copy progress; -1 if unknown.
+    public long etaMillis(Instant now) {
+        if (bytesDone == 0 || endedAt.isPresent()) {
+            return -1;
+        }
+        long passed = Duration.between(begunAt, now).toMillis();
+        long left = Math.max(0, bytesTotal - bytesDone);
+        return (long) ((double) left / bytesDone * passed);
+    }
+
+    ClusterOperation begun(Instant at) {
+        return new ClusterOperation(kind, subject, goal, step, at, endedAt, bytesDone, bytesTotal, other);
+    }
+
+    /// @param exists whether a partition currently exists
+    ClusterOperation ended(Instant at, Predicate<PartitionId> exists) {
+        boolean isGivenUp = other.isPresent() && exists.test(other.get()) != (kind == Kind.SPLIT);
+        return new ClusterOperation(
+                kind,
+                subject,
+                goal,
+                isGivenUp ? "given up" : "done",
+                begunAt,
+                Optional.of(at),
+                isGivenUp ? bytesDone : bytesTotal,
+                bytesTotal,
+                other);
+    }
+}

@@ -1,0 +1,203 @@
+package io.kvasir.control.operation;
+
+import io.kvasir.control.health.GroupReport;
+import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.health.ReplicaLoad;
+import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.operation.ClusterOperation.Kind;
+import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.state.MergeEntry;
+import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.control.state.SplitEntry;
+import io.kvasir.control.state.TableEntry;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.ReplicaId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// A scan that derives the running operations from a cluster snapshot.
+public final class ClusterOperations {
+    /// How long after a split a leaderless child still counts as part of the operation.
+    private static final Duration CHILD_WATCHED = Duration.ofMinutes(5);
+
+    private final ClusterSnapshot snapshot;
+    private final Instant now;
+    private final List<ClusterOperation> found = new ArrayList<>();
+
+    private ClusterOperations(ClusterSnapshot snapshot, Instant now) {
+        this.snapshot = snapshot;
+        this.now = now;
+    }
+
+    public static List<ClusterOperation> of(ClusterSnapshot snapshot, Instant now) {
+        ClusterOperations operations = new ClusterOperations(snapshot, now);
+        snapshot.state().splits().values().forEach(operations::split);
+        snapshot.state()
+                .merges()
+                .values()
+                .forEach(merge -> operations.found.add(of(snapshot, merge)));
+        snapshot.state().partitions().values().forEach(operations::partition);
+        snapshot.state().draining().forEach(operations::drain);
+        for (TableEntry entry : snapshot.state().tables().values()) {
+            operations.found.addAll(BackfillProgress.operations(snapshot, entry.table(), now));
+        }
+        return operations.found;
+    }
+
+    /// The status of a split, from the request until the child serves.
+    public static ClusterOperation of(ClusterSnapshot snapshot, SplitEntry split) {
+        return new ClusterOperation(
+                Kind.SPLIT,
+                split.parent().toString(),
+                split.child() + " takes over a part of its keys",
+                step(snapshot, split),
+                split.orderedAt(),
+                Optional.empty(),
+                0,
+                0,
+                Optional.of(split.child()));
+    }
+
+    /// The status of a merge, from the request until it ends.
+    public static ClusterOperation of(ClusterSnapshot snapshot, MergeEntry merge) {
+        return MergeProgress.operation(snapshot, merge);
+    }
+
+    private void split(SplitEntry split) {
+        found.add(of(snapshot, split));
+    }
+
+    private static String step(ClusterSnapshot snapshot, SplitEntry split) {
+        Optional<GroupReport> group = snapshot.group(split.parent());
+        Optional<PartitionEntry> entry = snapshot.state().partition(split.parent());
+        if (group.isEmpty() || entry.isEmpty()) {
+            return "waiting for a leader of " + split.parent();
+        }
+        if (group.get().epoch().compareTo(split.epoch()) > 0) {
+            return "is split; waiting for the partition map update";
+        }
+        if (!isSame(group.get().members(), entry.get().replicas())) {
+            return "waiting for its membership change";
+        }
+        TreeSet<ReplicaId> behind = new TreeSet<>(entry.get().replicas());
+        behind.removeAll(group.get().caughtUp());
+        return behind.isEmpty()
+                ? "node " + group.get().leader() + " will split it"
+                : "waiting for " + behind + " to catch up";
+    }
+
+    private void partition(PartitionEntry entry) {
+        Optional<GroupReport> group = snapshot.group(entry.id());
+        if (group.isEmpty()) {
+            child(entry);
+            return;
+        }
+        if (!entry.isForming() && !isSame(group.get().members(), entry.replicas())) {
+            found.add(membership(entry, group.get()));
+        }
+        Optional<NodeId> preferred =
+                snapshot.wantedLeader(entry)
+                        .filter(node -> snapshot.health(node) == NodeHealth.ALIVE)
+                        .filter(node ->
+                                group.get().caughtUp().stream()
+                                        .anyMatch(each -> each.node().equals(node)));
+        if (preferred.isPresent() && !preferred.get().equals(group.get().leader())) {
+            found.add(
+                    new ClusterOperation(
+                            Kind.LEADER,
+                            entry.id().toString(),
+                            "node " + preferred.get() + " leads",
+                            "node " + group.get().leader() + " will transfer leadership",
+                            now,
+                            Optional.empty(),
+                            0,
+                            0));
+        }
+    }
+
+    private void child(PartitionEntry entry) {
+        boolean young =
+                entry.origin().isPresent()
+                        && !entry.isReplacing()
+                        && entry.rangeSince().plus(CHILD_WATCHED).isAfter(now)
+                        && snapshot.observed().group(entry.id()).isEmpty();
+        if (young) {
+            found.add(
+                    new ClusterOperation(
+                            Kind.SPLIT,
+                            entry.origin().get().parent().toString(),
+                            entry.id() + " takes over a part of its keys",
+                            entry.id() + " has yet to elect a leader",
+                            entry.rangeSince(),
+                            Optional.empty(),
+                            0,
+                            0,
+                            Optional.of(entry.id())));
+        }
+    }
+
+    private ClusterOperation membership(PartitionEntry entry, GroupReport group) {
+        TreeSet<ReplicaId> missing = new TreeSet<>(entry.replicas());
+        missing.removeAll(group.members());
+        TreeSet<ReplicaId> surplus = new TreeSet<>(group.members());
+        surplus.removeAll(entry.replicas());
+        boolean lost = surplus.stream().anyMatch(this::isGone) || surplus.isEmpty();
+        ReplicaLoad load = missing.isEmpty() ? ReplicaLoad.NONE : load(entry, missing.first());
+        return new ClusterOperation(
+                lost ? Kind.REPAIR : Kind.MOVE,
+                entry.id().toString(),
+                "replicas on " + entry.replicas().stream().map(ReplicaId::node).toList(),
+                missing.isEmpty()
+                        ? surplus.first().node() + " will be removed"
+                        : missing.first().node() + " is receiving a snapshot",
+                now,
+                Optional.empty(),
+                load.copiedBytes(),
+                load.copiedBytes() == 0
+                        ? 0
+                        : Math.max(load.copiedBytes(), snapshot.storedBytes(entry.id())));
+    }
+
+    private boolean isGone(ReplicaId replica) {
+        return snapshot.isLost(replica)
+                || snapshot.state().node(replica.node()).isEmpty()
+                || snapshot.health(replica.node()) == NodeHealth.DEAD;
+    }
+
+    private ReplicaLoad load(PartitionEntry entry, ReplicaId replica) {
+        return snapshot.observed()
+                .replica(replica.node(), entry.id())
+                .map(ReplicaReport::load)
+                .orElse(ReplicaLoad.NONE);
+    }
+
+    private void drain(NodeId node) {
+        int left = snapshot.state().replicasOn(node);
+        long held =
+                snapshot.observed()
+                        .report(node)
+                        .filter(_ -> snapshot.health(node) == NodeHealth.ALIVE)
+                        .map(report -> (long) report.replicas().size())
+                        .orElse(0L);
+        if (left > 0 || held > 0) {
+            found.add(
+                    new ClusterOperation(
+                            Kind.DRAIN,
+                            node.toString(),
+                            "holds nothing",
+                            held + " replicas remain, " + left + " not yet scheduled to move",
+                            now,
+                            Optional.empty(),
+                            0,
+                            0));
+        }
+    }
+
+    static boolean isSame(List<ReplicaId> some, List<ReplicaId> others) {
+        return some.size() == others.size() && some.containsAll(others);
+    }
+}

@@ -1,6 +1,0 @@
-package io.kvasir.control.placement.plan;
-
-import io.kvasir.control.state.Command;
-
-/// A planned command and the reason for it.
-public record Action(Command command, String reason) {}

@@ -1,0 +1,117 @@
+package io.kvasir.router.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.Deadline;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.v1.CheckHealthRequest;
+import io.kvasir.proto.v1.Diagnostics;
+import io.kvasir.proto.v1.GetDiagnosticsRequest;
+import io.kvasir.proto.v1.HealthReport;
+import io.kvasir.proto.v1.MaintenanceGrpc;
+import io.kvasir.proto.v1.RecoverClusterRequest;
+import io.kvasir.proto.v1.RecoverClusterResponse;
+import io.kvasir.routing.Caller;
+import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.map.ClusterMap;
+import io.kvasir.runtime.diagnostics.InspectionService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/// The kvasir.v1.Maintenance service. It forwards calls to the control plane, and adds what only a
+/// router knows.
+public final class MaintenanceProxy implements BindableService {
+    /// Longer than an election of the control plane.
+    private static final long CONTROL_PLANE_MILLIS_MAX = 5_000;
+
+    private final RoutingCore core;
+    private final CallDispatcher dispatcher;
+    private final InspectionService own;
+    private final Executor threads;
+
+    public MaintenanceProxy(
+            RoutingCore core, CallDispatcher dispatcher, InspectionService own, Executor threads) {
+        this.core = core;
+        this.dispatcher = dispatcher;
+        this.own = own;
+        this.threads = threads;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), dispatcher)
+                .async(MaintenanceGrpc.getCheckHealthMethod(), this::checkHealth)
+                .async(MaintenanceGrpc.getGetDiagnosticsMethod(), this::getDiagnostics)
+                .async(MaintenanceGrpc.getRecoverClusterMethod(), this::recoverCluster)
+                .forwarded(MaintenanceGrpc.getRecoverPartitionsMethod(), core)
+                .forwarded(MaintenanceGrpc.getDescribeZonesMethod(), core)
+                .forwarded(MaintenanceGrpc.getSetLeaderZoneMethod(), core)
+                .forwarded(MaintenanceGrpc.getScrubPartitionsMethod(), core)
+                .forwarded(MaintenanceGrpc.getFinalizeUpgradeMethod(), core)
+                .forwarded(MaintenanceGrpc.getChangeControlPlaneMethod(), core)
+                .forwarded(MaintenanceGrpc.getRaiseReplicationFactorMethod(), core)
+                .build();
+    }
+
+    private CompletableFuture<HealthReport> checkHealth(CheckHealthRequest request, Caller caller) {
+        return CompletableFuture.supplyAsync(() -> health(request, caller.deadline()), threads);
+    }
+
+    private HealthReport health(CheckHealthRequest request, Deadline deadline) {
+        long millis =
+                Math.min(
+                        CONTROL_PLANE_MILLIS_MAX,
+                        deadline.timeRemaining(TimeUnit.MILLISECONDS) / 2);
+        try {
+            return DataPlane.await(
+                    core.controlPlane()
+                            .call(
+                                    MaintenanceGrpc.getCheckHealthMethod(),
+                                    request,
+                                    false,
+                                    Deadline.after(millis, TimeUnit.MILLISECONDS)));
+        } catch (RequestFailedException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE && e.code() != ErrorCode.DEADLINE_EXCEEDED) {
+                throw e;
+            }
+            HealthReport.Builder report =
+                    PartitionProbes.report(core, e.failure().message(), deadline).toBuilder();
+            core.map()
+                    .nodes()
+                    .forEach(node ->
+                            report.addServersBuilder()
+                                    .setRole("node")
+                                    .setId(node.id().value())
+                                    .setGrpcAddress(node.storageAddress()));
+            return report.addServers(own.server()).build();
+        }
+    }
+
+    private CompletableFuture<Diagnostics> getDiagnostics(
+            GetDiagnosticsRequest request, Caller caller) {
+        if (request.getRole().isEmpty()) {
+            return CompletableFuture.supplyAsync(own::diagnostics, threads);
+        }
+        // As a write, so that the attempt may last until the deadline.
+        return write(MaintenanceGrpc.getGetDiagnosticsMethod(), request, caller);
+    }
+
+    private CompletableFuture<RecoverClusterResponse> recoverCluster(
+            RecoverClusterRequest request, Caller caller) {
+        ClusterMap map = core.map();
+        RecoverClusterRequest withMap =
+                request.hasMap() || !map.isComplete()
+                        ? request
+                        : request.toBuilder().setMap(map.toUpdate()).build();
+        return write(MaintenanceGrpc.getRecoverClusterMethod(), withMap, caller);
+    }
+
+    private <Q, R> CompletableFuture<R> write(
+            MethodDescriptor<Q, R> method, Q request, Caller caller) {
+        return core.controlPlane().call(method, request, true, caller.deadline());
+    }
+}

@@ -1,0 +1,118 @@
+package io.kvasir.router.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.kvasir.access.policy.Policy;
+import io.kvasir.jobs.region.GlobalTables;
+import io.kvasir.model.table.JobTable;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.v1.CreateTableRequest;
+import io.kvasir.proto.v1.DeleteTableRequest;
+import io.kvasir.proto.v1.DescribeTableRequest;
+import io.kvasir.proto.v1.ListHotKeysRequest;
+import io.kvasir.proto.v1.ListHotKeysResponse;
+import io.kvasir.proto.v1.ListTablesRequest;
+import io.kvasir.proto.v1.ListTablesResponse;
+import io.kvasir.proto.v1.ResourcePolicy;
+import io.kvasir.proto.v1.TableResponse;
+import io.kvasir.proto.v1.TablesGrpc;
+import io.kvasir.proto.v1.UpdateTableRequest;
+import io.kvasir.router.access.ResourcePolicyCheck;
+import io.kvasir.router.access.TableWarnings;
+import io.kvasir.routing.Caller;
+import io.kvasir.routing.RoutingCore;
+import java.util.concurrent.CompletableFuture;
+
+/// The `kvasir.v1.Tables` service. It forwards requests to the control plane's leader and updates
+/// the cached map from each response immediately.
+public final class TablesProxy implements BindableService {
+    private final RoutingCore core;
+    private final GlobalTables global;
+    private final CallDispatcher dispatcher;
+    private final TableWarnings warnings;
+
+    public TablesProxy(
+            RoutingCore core,
+            GlobalTables global,
+            CallDispatcher dispatcher,
+            TableWarnings warnings) {
+        this.core = core;
+        this.global = global;
+        this.dispatcher = dispatcher;
+        this.warnings = warnings;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(TablesGrpc.getServiceDescriptor(), dispatcher)
+                .async(TablesGrpc.getCreateTableMethod(), this::createTable)
+                .async(TablesGrpc.getUpdateTableMethod(), this::updateTable)
+                .async(TablesGrpc.getDescribeTableMethod(), this::describeTable)
+                .async(TablesGrpc.getListTablesMethod(), this::listTables)
+                .blocking(TablesGrpc.getDeleteTableMethod(), this::deleteTable)
+                .async(TablesGrpc.getListHotKeysMethod(), this::listHotKeys)
+                .build();
+    }
+
+    private CompletableFuture<TableResponse> createTable(
+            CreateTableRequest request, Caller caller) {
+        JobTable.requireOther(new TableName(request.getTable()));
+        if (request.getSettings().hasResourcePolicy()) {
+            validate(request.getSettings().getResourcePolicy(), false);
+        }
+        return forward(TablesGrpc.getCreateTableMethod(), request, caller)
+                .thenApply(this::withWarnings);
+    }
+
+    private CompletableFuture<TableResponse> updateTable(
+            UpdateTableRequest request, Caller caller) {
+        if (request.getResourcePolicyChange().hasPolicy()) {
+            validate(
+                    request.getResourcePolicyChange().getPolicy(),
+                    request.getResourcePolicyChange().hasStream());
+        }
+        return forward(TablesGrpc.getUpdateTableMethod(), request, caller)
+                .thenApply(this::withWarnings);
+    }
+
+    private CompletableFuture<TableResponse> describeTable(
+            DescribeTableRequest request, Caller caller) {
+        return forward(TablesGrpc.getDescribeTableMethod(), request, caller)
+                .thenApply(this::withWarnings);
+    }
+
+    private CompletableFuture<ListTablesResponse> listTables(
+            ListTablesRequest request, Caller caller) {
+        return forward(TablesGrpc.getListTablesMethod(), request, caller);
+    }
+
+    private TableResponse deleteTable(DeleteTableRequest request, Caller caller) {
+        Table deleted = global.deleteTable(new TableName(request.getTable()), caller);
+        return TableResponse.newBuilder().setTable(ClusterCodec.toWire(deleted)).build();
+    }
+
+    private CompletableFuture<ListHotKeysResponse> listHotKeys(
+            ListHotKeysRequest request, Caller caller) {
+        return forward(TablesGrpc.getListHotKeysMethod(), request, caller);
+    }
+
+    private <Q, R> CompletableFuture<R> forward(
+            MethodDescriptor<Q, R> method, Q request, Caller caller) {
+        return core.catalog().call(method, request, caller.deadline());
+    }
+
+    /// The control plane stores policies without parsing them.
+    private static void validate(ResourcePolicy policy, boolean isOfStream) {
+        var _ = Policy.parseResource(policy.getDocument());
+        ResourcePolicyCheck.requireValidActions(policy.getDocument(), isOfStream);
+    }
+
+    private TableResponse withWarnings(TableResponse response) {
+        return response.toBuilder()
+                .addAllWarnings(warnings.of(ClusterCodec.fromWire(response.getTable())))
+                .build();
+    }
+}
