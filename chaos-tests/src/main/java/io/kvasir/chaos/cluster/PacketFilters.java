@@ -10,8 +10,8 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// A [ServerLinks] that cuts links with packet filters inside the servers' network namespaces. The host
-/// network is not touched.
+/// A [ServerLinks] that cuts links with packet filters inside the servers' network namespaces. The
+/// host network is not touched.
 final class PacketFilters implements ServerLinks {
     private static final byte FAULT_QUEUE = 0;
     private static final byte DISTANCE_QUEUE = 1;

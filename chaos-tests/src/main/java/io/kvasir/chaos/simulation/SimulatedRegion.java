@@ -262,7 +262,7 @@ final class SimulatedRegion implements ReplicaTables {
                 var _ =
                         leader.proposer()
                                 .submit(
-                                        SystemCommand.fence((state, _, _) ->
+                                        SystemCommand.exclusive((state, _, _) ->
                                                 LogTrims.trim(state, keyspace, due)));
             }
             List<Bytes> keys = tombstones(leader, keyspace);

@@ -74,9 +74,9 @@ class VersionsOfOneEntryTest {
                 .isInstanceOf(WriteOutcome.Done.class);
     }
 
-    /// Backups request cuts, which are fences, from any leader that they can reach.
+    /// Backups request cuts, which are exclusive entries, from any leader that they can reach.
     @Test
-    void fenceBeforeClockIsSetLeavesNoVersionInTheFuture() {
+    void exclusiveEntryBeforeClockIsSetLeavesNoVersionInTheFuture() {
         AtomicBoolean isSet = new AtomicBoolean();
         long nowMs = wallMs.get();
         long aheadMs = nowMs + Duration.ofDays(1).toMillis();
@@ -88,13 +88,13 @@ class VersionsOfOneEntryTest {
                                 () -> 0,
                                 isSet::get));
 
-        var fence = leader.proposer().submit(SystemCommand.fence((_, _, _) -> List.of()));
-        simulation.runUntil(fence::isDone, SimulatedNodes.SOON);
+        var exclusive = leader.proposer().submit(SystemCommand.exclusive((_, _, _) -> List.of()));
+        simulation.runUntil(exclusive::isDone, SimulatedNodes.SOON);
         isSet.set(true);
 
         var done = (WriteOutcome.Done) write(leader, put("one")).outcomes().getFirst();
         assertThat(HybridTime.millis(done.version())).isEqualTo(nowMs);
-        assertThat(fence).isCompletedWithValue(false);
+        assertThat(exclusive).isCompletedWithValue(false);
     }
 
     private Replica leader(ProposerClock clock) {

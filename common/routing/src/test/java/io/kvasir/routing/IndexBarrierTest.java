@@ -82,7 +82,7 @@ class IndexBarrierTest {
 
     private List<PassFeedRequest> barriers() {
         return Stream.of(1, 2, 3)
-                .flatMap(number -> cluster.node(number).fences().stream())
+                .flatMap(number -> cluster.node(number).feedBarriers().stream())
                 .toList();
     }
 
@@ -187,7 +187,7 @@ class IndexBarrierTest {
         assertThat(DataPlane.await(read(own, 60_000)).items()).hasSize(1);
 
         assertThat(partitionsRequested()).containsExactlyInAnyOrder(1L, 2L);
-        assertThat(cluster.node(1).fences().getLast().getPartition().getId()).isEqualTo(2);
+        assertThat(cluster.node(1).feedBarriers().getLast().getPartition().getId()).isEqualTo(2);
     }
 
     @Test
@@ -220,7 +220,7 @@ class IndexBarrierTest {
                 });
 
         assertThat(DataPlane.await(read(ReadOptions.STRONG, 60_000)).items()).hasSize(1);
-        assertThat(cluster.node(2).fences())
+        assertThat(cluster.node(2).feedBarriers())
                 .extracting(PassFeedRequest::getVersion)
                 .isNotEmpty()
                 .containsOnly(77L);

@@ -71,7 +71,7 @@ public final class LeaderGate implements ServerInterceptor {
     /// Passes a read barrier, after which reads of the state are linearizable.
     ///
     /// @throws StatusRuntimeException if this member is not the leader
-    void fence() throws InterruptedException {
+    void passReadBarrier() throws InterruptedException {
         requireLeading();
         if (timers.await(log.readBarrier()) instanceof ReadIndexResult.Failed(String reason)) {
             throw notLeading(reason);

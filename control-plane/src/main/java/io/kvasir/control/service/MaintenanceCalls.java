@@ -39,7 +39,7 @@ record MaintenanceCalls(LiveCluster cluster, LeaderGate gate, CommandLog command
                             + DURATION_MAX.toDays()
                             + " days");
         }
-        gate.fence();
+        gate.passReadBarrier();
         ClusterSnapshot snapshot = cluster.snapshot();
         if (millis > 0) {
             snapshot.state().requireLevel(Level.MAINTENANCE, "maintenance commands");

@@ -198,7 +198,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         Calls.respond(
                 reply,
                 () -> {
-                    gate.fence();
+                    gate.passReadBarrier();
                     return call.call();
                 });
     }

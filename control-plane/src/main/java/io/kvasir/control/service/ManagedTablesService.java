@@ -97,7 +97,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
         if (change.getExpectedCount() > 0 || change.getWantedCount() == 0) {
             return;
         }
-        gate.fence();
+        gate.passReadBarrier();
         Optional<TableEntry> entry = state.get().presentTable(name);
         if (entry.isPresent()) {
             regions.requireAvailable(
@@ -111,7 +111,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
         respond(
                 reply,
                 () -> {
-                    gate.fence();
+                    gate.passReadBarrier();
                     ManagedChanges.requireLevel(state.get());
                     return state.get()
                             .table(new TableName(request.getTable()))

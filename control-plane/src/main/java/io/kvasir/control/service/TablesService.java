@@ -244,7 +244,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
     }
 
     private Table present(TableName name) throws InterruptedException {
-        gate.fence();
+        gate.passReadBarrier();
         return state.get()
                 .presentTable(name)
                 .orElseThrow(() ->
@@ -266,7 +266,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                                         + "; it must be from 1 to "
                                         + LIST_MAX);
                     }
-                    gate.fence();
+                    gate.passReadBarrier();
                     return page(state.get().tables(), request.getExclusiveStartTable(), limit);
                 });
     }

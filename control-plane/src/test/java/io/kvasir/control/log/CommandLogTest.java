@@ -105,7 +105,7 @@ class CommandLogTest {
                         replied ->
                                 assertThat(((Reply.Refused) replied.reply()).failure().code())
                                         .isEqualTo(ErrorCode.TABLE_ALREADY_EXISTS));
-        log.fencePasses = false;
+        log.readBarrierPasses = false;
         assertThat(commands.submit(other).join()).isInstanceOf(CommandResult.NotLeader.class);
     }
 

@@ -21,7 +21,7 @@ final class MemoryLog implements ReplicatedLog {
     private final StateMachine stateMachine;
     long term = 1;
     boolean ready = true;
-    boolean fencePasses = true;
+    boolean readBarrierPasses = true;
     int entries;
     long index;
 
@@ -45,7 +45,7 @@ final class MemoryLog implements ReplicatedLog {
     @Override
     public CompletableFuture<ReadIndexResult> readBarrier() {
         return CompletableFuture.completedFuture(
-                fencePasses
+                readBarrierPasses
                         ? new ReadIndexResult.Passed(index)
                         : new ReadIndexResult.Failed("another leads"));
     }

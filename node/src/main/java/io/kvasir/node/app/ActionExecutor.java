@@ -224,7 +224,7 @@ public final class ActionExecutor {
         CompletableFuture<?> set =
                 replica.proposer()
                         .submit(
-                                SystemCommand.fence((state, nowMs, view) ->
+                                SystemCommand.exclusive((state, nowMs, view) ->
                                         Maintenance.setRules(state, keyspace, rules)));
         // Only on success: each report starts a round, which would retry a failure without a pause.
         var _ =
@@ -268,8 +268,9 @@ public final class ActionExecutor {
         CompletableFuture<?> dropped =
                 replica.proposer()
                         .submit(
-                                // A fence, so that later writes see that the tables are dropped.
-                                SystemCommand.fence((state, nowMs, view) ->
+                                // An exclusive entry, so that later writes see that the tables are
+                                // dropped.
+                                SystemCommand.exclusive((state, nowMs, view) ->
                                         keyspaces.stream()
                                                 .flatMap(keyspace ->
                                                         Maintenance.dropKeyspace(state, keyspace)

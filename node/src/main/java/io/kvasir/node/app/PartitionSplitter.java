@@ -99,7 +99,7 @@ final class PartitionSplitter {
                 var _ =
                         replica.proposer()
                                 .submit(
-                                        SystemCommand.fence((state, nowMs, view) ->
+                                        SystemCommand.exclusive((state, nowMs, view) ->
                                                 Splits.giveUp(state, command.epoch())));
             }
             return at;
@@ -146,7 +146,7 @@ final class PartitionSplitter {
                             }
 
                             @Override
-                            public boolean isFence() {
+                            public boolean isExclusive() {
                                 return true;
                             }
                         })

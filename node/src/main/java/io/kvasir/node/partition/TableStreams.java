@@ -20,7 +20,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A table's streams and their shards, as replicated in a partition's log. Shards open and close
-/// only in fence entries, so the partition's version at that entry separates all earlier writes
+/// only in exclusive entries, so the partition's version at that entry separates all earlier writes
 /// from all later ones.
 ///
 /// @param all the streams, oldest first

@@ -38,8 +38,8 @@ final class EntryChain {
     /// Whether another entry may be proposed while the latest is in flight.
     boolean mayFollow;
 
-    /// Whether a fence is in flight, which blocks all evaluation.
-    boolean fenced;
+    /// Whether an exclusive entry is in flight, which blocks all evaluation.
+    boolean blocked;
 
     /// @param last the number of the entry that precedes the chain
     EntryChain(LedPartition partition, ItemSizeCache sizes, long term, long last) {
@@ -128,8 +128,8 @@ final class EntryChain {
     }
 
     /// Blocks evaluation after the latest entry, which may change the partition's contents.
-    void fence() {
-        fenced = true;
+    void block() {
+        blocked = true;
         counting.forgetItems();
     }
 

@@ -144,8 +144,8 @@ final class EntryComposer {
         }
         hybridTime = Math.max(hybridTime, system.command().hybridTimeMin());
         PartitionState seen = state;
-        if (system.command().isFence()) {
-            // A fence gets its own version, from which its change applies.
+        if (system.command().isExclusive()) {
+            // An exclusive entry gets its own version, from which its change applies.
             hybridTime = HybridTime.next(hybridTime, clock.wallMillis().getAsLong());
             seen = state.asOf(hybridTime);
         }
@@ -164,8 +164,8 @@ final class EntryComposer {
             return false;
         }
         chain.add(lastNumber + 1, state, mutations);
-        if (system.command().isFence()) {
-            chain.fence();
+        if (system.command().isExclusive()) {
+            chain.block();
             // After a split or a seal, locks are released in another partition.
             queue.unparkAll();
         }

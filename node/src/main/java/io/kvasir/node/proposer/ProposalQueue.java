@@ -71,9 +71,9 @@ final class ProposalQueue {
         return !first.isEmpty() || hasArrivals();
     }
 
-    boolean isFenceNext() {
+    boolean isExclusiveNext() {
         SystemCommand.Pending next = systemArrivals.peek();
-        return next != null && next.command().isFence();
+        return next != null && next.command().isExclusive();
     }
 
     SystemCommand.@Nullable Pending pollSystem() {

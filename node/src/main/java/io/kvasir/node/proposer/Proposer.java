@@ -173,7 +173,7 @@ public final class Proposer {
     /// @return completes with whether the command took effect, never exceptionally
     public CompletableFuture<Boolean> submit(SystemCommand command) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        boolean fits = command.isFence() || space.disk().pressure() != DiskPressure.EXHAUSTED;
+        boolean fits = command.isExclusive() || space.disk().pressure() != DiskPressure.EXHAUSTED;
         if (acceptsCommands() && fits) {
             queue.add(new SystemCommand.Pending(command, done));
             schedule();
@@ -284,12 +284,12 @@ public final class Proposer {
         if (!leading || current == null) {
             return work;
         }
-        // A fence changes the partition's metadata, so it waits until all earlier entries have
-        // resolved.
+        // An exclusive entry changes the partition's metadata, so it waits until all earlier
+        // entries have resolved.
         return work
                 && !current.broken
-                && !current.fenced
-                && (current.inFlight == 0 || !queue.isFenceNext())
+                && !current.blocked
+                && (current.inFlight == 0 || !queue.isExclusiveNext())
                 && (current.inFlight == 0
                         || (current.mayFollow && current.inFlight < ENTRIES_IN_FLIGHT_MAX));
     }
@@ -396,8 +396,8 @@ public final class Proposer {
 
     private static void finishSystem(InFlight inFlight, boolean done) {
         if (inFlight.system() != null) {
-            if (inFlight.system().command().isFence()) {
-                inFlight.chain().fenced = false;
+            if (inFlight.system().command().isExclusive()) {
+                inFlight.chain().blocked = false;
             }
             inFlight.system().done().complete(done);
         }

@@ -17,9 +17,9 @@ public interface SystemCommand {
     List<Mutation> evaluate(
             PartitionState state, long nowMs, Function<Bytes, @Nullable Bytes> view);
 
-    /// Whether the command is a barrier: it is evaluated only after all earlier entries have
+    /// Whether the command runs alone: it is evaluated only after all earlier entries have
     /// resolved, and nothing else is evaluated until it has resolved.
-    default boolean isFence() {
+    default boolean isExclusive() {
         return false;
     }
 
@@ -54,8 +54,8 @@ public interface SystemCommand {
         };
     }
 
-    /// Wraps a command so that `isFence` is true.
-    static SystemCommand fence(SystemCommand command) {
+    /// Wraps a command so that `isExclusive` is true.
+    static SystemCommand exclusive(SystemCommand command) {
         return new SystemCommand() {
             @Override
             public List<Mutation> evaluate(
@@ -64,7 +64,7 @@ public interface SystemCommand {
             }
 
             @Override
-            public boolean isFence() {
+            public boolean isExclusive() {
                 return true;
             }
 

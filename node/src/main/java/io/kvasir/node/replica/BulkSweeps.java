@@ -80,7 +80,7 @@ final class BulkSweeps {
             var _ =
                     leader.proposer()
                             .submit(
-                                    SystemCommand.fence(
+                                    SystemCommand.exclusive(
                                             (state, _, _) -> LogTrims.trim(state, table, due)));
         }
     }

@@ -169,7 +169,7 @@ public final class ChangeLogQuota {
     public static CompletableFuture<Boolean> trim(Replica leader, KeyspaceId table, long version) {
         return leader.proposer()
                 .submit(
-                        SystemCommand.fence(
+                        SystemCommand.exclusive(
                                 (state, _, _) -> LogTrims.discard(state, table, version)));
     }
 }

@@ -62,7 +62,7 @@ final class CountSweeps {
                 var _ =
                         replica.proposer()
                                 .submit(
-                                        SystemCommand.fence(
+                                        SystemCommand.exclusive(
                                                 (now, nowMs, view) -> Counts.begin(now)));
             }
             return;

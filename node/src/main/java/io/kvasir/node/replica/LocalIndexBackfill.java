@@ -104,7 +104,7 @@ final class LocalIndexBackfill {
     private boolean commit(SystemCommand step) {
         return replica.proposer()
                 .submit(
-                        SystemCommand.fence((state, nowMs, view) ->
+                        SystemCommand.exclusive((state, nowMs, view) ->
                                 state.epoch().equals(begun.epoch()) && !state.isDropped(table)
                                         ? step.evaluate(state, nowMs, view)
                                         : List.of()))

@@ -100,7 +100,7 @@ public final class MergeWork {
         var _ =
                 left.proposer()
                         .submit(
-                                SystemCommand.fence((state, nowMs, view) ->
+                                SystemCommand.exclusive((state, nowMs, view) ->
                                         Merges.abandon(state, task.epoch())))
                         .thenAccept(done -> {
                             PartitionState now = left.state();
@@ -116,7 +116,7 @@ public final class MergeWork {
         var _ =
                 right.proposer()
                         .submit(
-                                SystemCommand.fence(
+                                SystemCommand.exclusive(
                                         new ForSealed((state, nowMs, view) ->
                                                 Merges.unseal(state, seal))))
                         .thenAccept(done -> {
@@ -180,7 +180,7 @@ public final class MergeWork {
             PartitionState right = pull();
             left.proposer().clock().onForeignRecords();
             steps.reached(Step.ABSORBED, left.partition());
-            log(SystemCommand.fence(new Finish(number, records, right)));
+            log(SystemCommand.exclusive(new Finish(number, records, right)));
             if (!left.state().range().contains(task.right().range())) {
                 throw new MergeInterruptedException("its last entry took no effect");
             }

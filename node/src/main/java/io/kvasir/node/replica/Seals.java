@@ -22,7 +22,7 @@ public final class Seals {
             return true;
         }
         SystemCommand seal =
-                SystemCommand.fence((state, nowMs, view) ->
+                SystemCommand.exclusive((state, nowMs, view) ->
                         Merges.seal(state, request.epoch(), request.seal()));
         try {
             right.timers()

@@ -142,7 +142,7 @@ final class TtlSweeps {
         return then(
                 replica.proposer()
                         .submit(
-                                SystemCommand.fence(
+                                SystemCommand.exclusive(
                                         (state, nowMs, view) -> TtlEntries.open(state, over))),
                 () -> delete(replica, replica.state().tables().sweep(), nowSeconds, Bytes.EMPTY));
     }
@@ -263,7 +263,7 @@ final class TtlSweeps {
         }
         return replica.proposer()
                 .submit(
-                        SystemCommand.fence((state, nowMs, view) ->
+                        SystemCommand.exclusive((state, nowMs, view) ->
                                 TtlEntries.walk(
                                         state,
                                         keyspace,

@@ -153,7 +153,7 @@ final class BulkRequests {
                 });
     }
 
-    /// A fence, so the state matches the store while the locks are read.
+    /// An exclusive entry, so the state matches the store while the locks are read.
     private static final class CutCommand implements SystemCommand {
         private final CutRequest request;
         private final Target target;
@@ -179,7 +179,7 @@ final class BulkRequests {
         }
 
         @Override
-        public boolean isFence() {
+        public boolean isExclusive() {
             return true;
         }
 

@@ -117,7 +117,7 @@ class BulkStorageIT {
                                                         .build()),
                                         mode));
         SystemCommand command =
-                SystemCommand.fence((state, _, _) -> Maintenance.setRules(state, table, rules));
+                SystemCommand.exclusive((state, _, _) -> Maintenance.setRules(state, table, rules));
         await().atMost(TestNodes.TIMEOUT).until(() -> leader().proposer().submit(command).join());
         return GlobalKey.keyspaceRange(table);
     }

@@ -76,7 +76,7 @@ class StreamIT {
                 new TableRules(version, ttl, List.of(), List.of("pk"))
                         .with(new TableStreams(List.of(stream), 0));
         submit(
-                SystemCommand.fence(
+                SystemCommand.exclusive(
                         (state, nowMs, view) -> Maintenance.setRules(state, TABLE, rules)));
     }
 
@@ -228,7 +228,7 @@ class StreamIT {
         long now = System.currentTimeMillis() / 1_000;
         // No item that expires in this hour is deleted from now on.
         long step = TtlKey.lastOver(now + 3_600);
-        submit(SystemCommand.fence((state, nowMs, view) -> TtlEntries.open(state, step)));
+        submit(SystemCommand.exclusive((state, nowMs, view) -> TtlEntries.open(state, step)));
         Item expired = item("a", AttributeValue.of(now - 10));
         put("a", expired);
         assertThat(put("a", item("a", AttributeValue.of("new"))).getOldSizeBytes())

@@ -346,7 +346,7 @@ class ThreeNodesIT {
                         nodes.replicaOf(nodes.leader(PARTITION), PARTITION)
                                 .proposer()
                                 .submit(
-                                        SystemCommand.fence((state, nowMs, view) ->
+                                        SystemCommand.exclusive((state, nowMs, view) ->
                                                 Maintenance.setRules(state, KEYSPACE, rules)))
                                 .join())
                 .isTrue();

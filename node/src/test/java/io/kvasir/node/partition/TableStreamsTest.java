@@ -64,8 +64,8 @@ class TableStreamsTest {
                 .with(new TableStreams(List.of(streams), 0));
     }
 
-    /// Proposes a fence as a leader would: the entry sees its own version.
-    private void fence(MemoryReplica on, Function evaluation) {
+    /// Proposes an exclusive entry as a leader would: the entry sees its own version.
+    private void exclusive(MemoryReplica on, Function evaluation) {
         long version = ++clock;
         assertThat(on.log(evaluation.evaluate(on.state.asOf(version)), version)).isTrue();
         assertThat(on.reloaded().tables()).isEqualTo(on.state.tables());
@@ -76,11 +76,11 @@ class TableStreamsTest {
     }
 
     private void order(MemoryReplica on, TableRules rules) {
-        fence(on, state -> Maintenance.setRules(state, TABLE, rules));
+        exclusive(on, state -> Maintenance.setRules(state, TABLE, rules));
     }
 
     private MemoryReplica split(MemoryReplica parent, Bytes at, long child) {
-        fence(
+        exclusive(
                 parent,
                 state ->
                         Splits.split(
@@ -104,7 +104,7 @@ class TableStreamsTest {
             }
         });
         left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
-        fence(left, state -> Merges.finish(state, 1, records.size(), right.state));
+        exclusive(left, state -> Merges.finish(state, 1, records.size(), right.state));
         assertThat(left.state.range().contains(range)).isTrue();
     }
 

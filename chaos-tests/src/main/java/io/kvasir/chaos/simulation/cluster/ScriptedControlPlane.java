@@ -114,7 +114,7 @@ public final class ScriptedControlPlane {
         var _ =
                 leader.proposer()
                         .submit(
-                                SystemCommand.fence((state, _, _) ->
+                                SystemCommand.exclusive((state, _, _) ->
                                         Maintenance.setRules(state, table, rules)));
     }
 
@@ -131,7 +131,7 @@ public final class ScriptedControlPlane {
         List<Member> peers = parent.status().members();
         double share = random.nextDouble();
         SystemCommand split =
-                SystemCommand.fence((state, _, view) ->
+                SystemCommand.exclusive((state, _, view) ->
                         Splits.split(
                                 state,
                                 epoch,
@@ -241,7 +241,7 @@ public final class ScriptedControlPlane {
     private static void abandon(Replica left, Epoch epoch) {
         var _ =
                 left.proposer()
-                        .submit(SystemCommand.fence((state, _, _) -> Merges.abandon(state, epoch)));
+                        .submit(SystemCommand.exclusive((state, _, _) -> Merges.abandon(state, epoch)));
     }
 
     private void abort(Replica left, Replica right, Sealed seal) {

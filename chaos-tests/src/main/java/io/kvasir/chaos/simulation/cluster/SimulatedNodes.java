@@ -61,7 +61,7 @@ public final class SimulatedNodes {
             ClusterOptions.DEFAULT
                     .withAppendShares(0.02, 0.02, 0.02)
                     .withFlushes(Duration.ofMillis(300), 5)
-                    .withFenceConfirmed(!Safeguard.READ_FENCE.isOff())
+                    .withReadIndexConfirmed(!Safeguard.READ_FENCE.isOff())
                     .withLogSynced(!Safeguard.LOG_SYNC.isOff());
 
     public static final PartitionId PARTITION = new PartitionId(7);

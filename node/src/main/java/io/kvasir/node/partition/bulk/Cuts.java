@@ -20,7 +20,7 @@ import java.util.List;
 /// transaction commits above its locks. So nothing can commit any more at or below the lower of the
 /// partition's version and its oldest lock.
 public final class Cuts {
-    /// A fence entry with these mutations only advances the partition's version.
+    /// An exclusive entry with these mutations only advances the partition's version.
     public static final List<Mutation> ENTRY =
             List.of(new Mutation.Delete(PartitionState.meta("cut")));
 

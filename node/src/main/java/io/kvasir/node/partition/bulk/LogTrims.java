@@ -49,7 +49,8 @@ public final class LogTrims {
         return last[0];
     }
 
-    /// Lets the replicas delete the changes up to a version. Must be proposed as a fence.
+    /// Lets the replicas delete the changes up to a version. Must be proposed as an exclusive
+    /// entry.
     public static List<Mutation> trim(PartitionState state, KeyspaceId table, long version) {
         if (!LogPages.covers(state, table, version - 1)) {
             return List.of();
@@ -67,7 +68,7 @@ public final class LogTrims {
     }
 
     /// Ends the retention of the changes below a version, in both the streams and the log. Must be
-    /// proposed as a fence.
+    /// proposed as an exclusive entry.
     public static List<Mutation> discard(PartitionState state, KeyspaceId table, long version) {
         TableRules rules = state.tables().rules(table).orElse(null);
         if (rules == null || state.isDropped(table)) {

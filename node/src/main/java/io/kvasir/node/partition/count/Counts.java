@@ -55,7 +55,8 @@ public final class Counts {
         return sums;
     }
 
-    /// Enables counting, with the counts of all tables unknown. Must be proposed as a fence.
+    /// Enables counting, with the counts of all tables unknown. Must be proposed as an exclusive
+    /// entry.
     public static List<Mutation> begin(PartitionState state) {
         return state.tables().counted()
                 ? List.of()

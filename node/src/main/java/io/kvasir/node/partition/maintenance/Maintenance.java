@@ -52,8 +52,8 @@ public final class Maintenance {
         return mutations;
     }
 
-    /// Applies a table's rules, unless newer ones are in effect. Must be proposed as a fence, so
-    /// that all later evaluations use them.
+    /// Applies a table's rules, unless newer ones are in effect. Must be proposed as an exclusive
+    /// entry, so that all later evaluations use them.
     public static List<Mutation> setRules(
             PartitionState state, KeyspaceId keyspace, TableRules assigned) {
         Optional<TableRules> known = state.tables().rules(keyspace);

@@ -30,9 +30,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The log entries that split a partition in two. The split entry is a fence: entries evaluated in
-/// the previous epoch have no effect after it, so the child's range does not change between that
-/// index and the start of the child's own log.
+/// The log entries that split a partition in two. The split entry is an exclusive entry: entries
+/// evaluated in the previous epoch have no effect after it, so the child's range does not change
+/// between that index and the start of the child's own log.
 public final class Splits {
     private Splits() {}
 

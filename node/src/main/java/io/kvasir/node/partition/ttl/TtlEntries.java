@@ -101,8 +101,8 @@ public final class TtlEntries {
         return mutations;
     }
 
-    /// Starts a sweep up to a step. Must be proposed as a fence, after which no index entry is
-    /// added at or before that step.
+    /// Starts a sweep up to a step. Must be proposed as an exclusive entry, after which no index
+    /// entry is added at or before that step.
     public static List<Mutation> open(PartitionState state, long step) {
         TtlSweep sweep = state.tables().sweep();
         return step > sweep.open()

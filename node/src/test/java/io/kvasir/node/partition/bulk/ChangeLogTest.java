@@ -147,7 +147,7 @@ class ChangeLogTest {
         long second = leader.setRules(LOGGED);
         assertThat(leader.covers(first)).isFalse();
         assertThat(leader.covers(second)).isTrue();
-        leader.fence(state -> LogTrims.restart(state, state.hybridTime()));
+        leader.exclusive(state -> LogTrims.restart(state, state.hybridTime()));
         assertThat(leader.covers(second)).isFalse();
     }
 
@@ -162,7 +162,7 @@ class ChangeLogTest {
         assertThat(due(START_MS + 99_000)).isZero();
         assertThat(due(START_MS + 110_000)).isEqualTo(old);
 
-        leader.fence(state -> LogTrims.trim(state, TABLE, old));
+        leader.exclusive(state -> LogTrims.trim(state, TABLE, old));
         leader.replica.write(
                 IndexFeeds.consumed(leader.replica.state).stream()
                         .map(RangeData::deletion)

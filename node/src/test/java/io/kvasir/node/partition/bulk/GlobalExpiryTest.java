@@ -96,7 +96,7 @@ class GlobalExpiryTest {
     private void expire(long nowSeconds) {
         leader.nowMs = nowSeconds * 1000;
         List<Bytes> entries = storeKeys(Space.EXPIRY);
-        leader.fence(state ->
+        leader.exclusive(state ->
                 ItemChanges.withChangeRecords(
                         state.tables(),
                         state.hybridTime(),
@@ -115,10 +115,10 @@ class GlobalExpiryTest {
                 .setNumber(1)
                 .setView(StreamCodec.toWire(StreamView.KEYS_ONLY))
                 .setRetentionHours(24);
-        leader.fence(
+        leader.exclusive(
                 state -> Maintenance.setRules(state, TABLE, TableRules.fromWire(rules.build())));
         List<Bytes> tombstones = storeKeys(Space.TOMBSTONE);
-        leader.fence(state -> Tombstones.sweep(state, tombstones, leader.replica.store::get));
+        leader.exclusive(state -> Tombstones.sweep(state, tombstones, leader.replica.store::get));
     }
 
     private List<Bytes> storeKeys(Space space) {

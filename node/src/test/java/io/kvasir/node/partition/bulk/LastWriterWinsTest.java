@@ -72,7 +72,7 @@ class LastWriterWinsTest {
     private void sweep() {
         List<Bytes> all =
                 leader.replica.keys(Space.TOMBSTONE).stream().map(Space.TOMBSTONE::key).toList();
-        leader.fence(state -> Tombstones.sweep(state, all, leader.replica.store::get));
+        leader.exclusive(state -> Tombstones.sweep(state, all, leader.replica.store::get));
     }
 
     @Test
@@ -121,7 +121,7 @@ class LastWriterWinsTest {
     void renewalInAnotherRegionSurvivesExpiry() {
         load(remote(1, start, 3));
         leader.nowMs += 60_000;
-        leader.fence(state ->
+        leader.exclusive(state ->
                 ItemChanges.withChangeRecords(
                         state.tables(),
                         state.hybridTime(),
@@ -164,7 +164,7 @@ class LastWriterWinsTest {
         assertThat(right.replica.keys(Space.TOMBSTONE)).containsExactly(key(9));
         leader.merge(right);
         assertThat(leader.replica.keys(Space.TOMBSTONE)).containsExactly(key(1), key(9));
-        leader.fence(state -> Maintenance.dropKeyspace(state, TABLE));
+        leader.exclusive(state -> Maintenance.dropKeyspace(state, TABLE));
         assertThat(leader.replica.keys(Space.TOMBSTONE)).isEmpty();
     }
 

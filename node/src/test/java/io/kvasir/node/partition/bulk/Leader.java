@@ -99,7 +99,7 @@ final class Leader {
         return replica.state.hybridTime();
     }
 
-    long fence(Function<PartitionState, List<Mutation>> command) {
+    long exclusive(Function<PartitionState, List<Mutation>> command) {
         long version = HybridTime.next(version(), nowMs);
         assertThat(replica.log(command.apply(replica.state.asOf(version)), version)).isTrue();
         return version;
@@ -107,7 +107,7 @@ final class Leader {
 
     long setRules(BulkRules bulk) {
         long version = TableRules.of(TABLE, replica.store::get).version() + 1;
-        return fence(state ->
+        return exclusive(state ->
                 Maintenance.setRules(
                         state, TABLE, new TableRules(version, Optional.empty()).with(bulk)));
     }
@@ -142,7 +142,7 @@ final class Leader {
     }
 
     CutResponse cut() {
-        fence(_ -> Cuts.ENTRY);
+        exclusive(_ -> Cuts.ENTRY);
         return Cuts.cut(replica.state, replica, ownedRange());
     }
 
@@ -162,7 +162,7 @@ final class Leader {
 
     Leader split(int at) {
         PartitionId id = new PartitionId(4);
-        fence(state -> Splits.split(state, state.epoch(), key(at), id, MemoryReplica.PEERS));
+        exclusive(state -> Splits.split(state, state.epoch(), key(at), id, MemoryReplica.PEERS));
         Leader child = new Leader(replica.child(replica.state.splits().get(id)));
         replica.write(Splits.removal(child.replica.state.range()));
         return child;
@@ -170,7 +170,7 @@ final class Leader {
 
     void merge(Leader neighbour) {
         PartitionState right = neighbour.replica.state;
-        fence(state -> Merges.begin(state, state.epoch(), right.partition(), right.range(), 1));
+        exclusive(state -> Merges.begin(state, state.epoch(), right.partition(), right.range(), 1));
         List<Mutation.Put> records =
                 neighbour.replica.store.entrySet().stream()
                         .filter(each -> Merges.merged(right.range()).test(each.getKey()))
@@ -179,6 +179,6 @@ final class Leader {
         replica.log(
                 Merges.mergeIn(replica.state, 1, 0, records, replica.store::get),
                 right.hybridTime());
-        fence(state -> Merges.finish(state, 1, records.size(), right));
+        exclusive(state -> Merges.finish(state, 1, records.size(), right));
     }
 }

@@ -127,7 +127,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /// Returns the read barrier requests received for global indexes.
-    public List<PassFeedRequest> fences() {
+    public List<PassFeedRequest> feedBarriers() {
         return barriers;
     }
 

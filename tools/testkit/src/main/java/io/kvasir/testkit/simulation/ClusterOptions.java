@@ -20,7 +20,7 @@ import java.time.Duration;
 /// @param flushInterval the time between calls of `StateMachine.flush`
 /// @param preservedEntries the number of entries kept in the log below the flushed position, for
 ///   lagging followers
-/// @param fenceConfirmed false deliberately breaks the read barrier: it passes whenever the replica
+/// @param readIndexConfirmed false deliberately breaks the read barrier: it passes whenever the replica
 ///   believes that it is the leader
 /// @param logSynced false deliberately breaks the log: an entry counts as stored before it is
 ///   durable
@@ -38,7 +38,7 @@ public record ClusterOptions(
         Duration flushInterval,
         int preservedEntries,
         int entryBytesMax,
-        boolean fenceConfirmed,
+        boolean readIndexConfirmed,
         boolean logSynced) {
     public static final ClusterOptions DEFAULT =
             new ClusterOptions(
@@ -74,7 +74,7 @@ public record ClusterOptions(
                 flushInterval,
                 preservedEntries,
                 entryBytesMax,
-                fenceConfirmed,
+                readIndexConfirmed,
                 logSynced);
     }
 
@@ -93,7 +93,7 @@ public record ClusterOptions(
                 flushInterval,
                 preservedEntries,
                 entryBytesMax,
-                fenceConfirmed,
+                readIndexConfirmed,
                 logSynced);
     }
 
@@ -114,11 +114,11 @@ public record ClusterOptions(
                 flushInterval,
                 preservedEntries,
                 entryBytesMax,
-                fenceConfirmed,
+                readIndexConfirmed,
                 logSynced);
     }
 
-    public ClusterOptions withFenceConfirmed(boolean confirmed) {
+    public ClusterOptions withReadIndexConfirmed(boolean confirmed) {
         return new ClusterOptions(
                 electionTimeout,
                 heartbeatInterval,
@@ -152,7 +152,7 @@ public record ClusterOptions(
                 flushInterval,
                 preservedEntries,
                 entryBytesMax,
-                fenceConfirmed,
+                readIndexConfirmed,
                 synced);
     }
 
@@ -173,7 +173,7 @@ public record ClusterOptions(
                 interval,
                 preserved,
                 entryBytesMax,
-                fenceConfirmed,
+                readIndexConfirmed,
                 logSynced);
     }
 }

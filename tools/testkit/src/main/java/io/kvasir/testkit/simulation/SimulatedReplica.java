@@ -140,7 +140,7 @@ final class SimulatedReplica implements ReplicatedLog {
         CompletableFuture<ReadIndexResult> result = new CompletableFuture<>();
         if (leaderState == null) {
             later(0, () -> result.complete(new ReadIndexResult.Failed("not the leader")));
-        } else if (!options().fenceConfirmed()) {
+        } else if (!options().readIndexConfirmed()) {
             later(0, () -> result.complete(new ReadIndexResult.Passed(applied.index())));
         } else {
             leaderState.readBarrier(result);

@@ -70,8 +70,8 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void aFenceDoesNotPassOnALeaderThatIsCutOff() {
-        Seeds.each(50, seed -> assertThat(staleFencePassed(seed, CALM)).isFalse());
+    void aReadBarrierDoesNotPassOnALeaderThatIsCutOff() {
+        Seeds.each(50, seed -> assertThat(staleReadBarrierPassed(seed, CALM)).isFalse());
     }
 
     /// A response sent in a later term than its request confirms nothing, even if the same node is
@@ -91,25 +91,25 @@ class SimulatedClusterTest {
                     assertThat(journals.cluster.elect(GROUP, leader)).isTrue();
                     journals.simulation.runFor(Duration.ofMillis(100));
 
-                    assertThat(fencePassesOnceCutOff(journals, leader, next)).isFalse();
+                    assertThat(readBarrierPassesOnceCutOff(journals, leader, next)).isFalse();
                 });
     }
 
     @Test
     void brokenReadBarrierPassesOnIsolatedLeader() {
-        assertThat(staleFencePassed(new Seed(1), CALM.withFenceConfirmed(false))).isTrue();
+        assertThat(staleReadBarrierPassed(new Seed(1), CALM.withReadIndexConfirmed(false))).isTrue();
     }
 
     /// Returns whether a read barrier on the old leader passes after a new leader has acknowledged
     /// an entry.
-    private static boolean staleFencePassed(Seed seed, ClusterOptions options) {
+    private static boolean staleReadBarrierPassed(Seed seed, ClusterOptions options) {
         JournalCluster journals = three(seed, options);
         String old = journals.awaitLeader();
         journals.simulation.runFor(Duration.ofSeconds(1));
-        return fencePassesOnceCutOff(journals, old, old.equals("a") ? "b" : "a");
+        return readBarrierPassesOnceCutOff(journals, old, old.equals("a") ? "b" : "a");
     }
 
-    private static boolean fencePassesOnceCutOff(JournalCluster journals, String old, String next) {
+    private static boolean readBarrierPassesOnceCutOff(JournalCluster journals, String old, String next) {
         journals.cluster.isolate(old);
         assertThat(journals.cluster.elect(GROUP, next)).isTrue();
         AppendResult written = journals.simulation.await(journals.append(next, "new"), SOON);

@@ -7,9 +7,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftGroupId;
 
-/// The voters' side of leader leases (decision 51). A replica that grants a [ReadLease] promises that
-/// its vote, also that for itself, counts only after the lease has ended. Promises outlast their
-/// replicas, because a removed replica can be added again.
+/// The voters' side of leader leases (decision 51). A replica that grants a [ReadLease] promises
+/// that its vote, also that for itself, counts only after the lease has ended. Promises outlast
+/// their replicas, because a removed replica can be added again.
 public final class Promises {
     /// A fifth longer than a lease, which covers clock rates that differ by a tenth.
     public static final long NANOS = ReadLease.NANOS + ReadLease.NANOS / 5;

@@ -86,7 +86,7 @@ public final class ReadIndex {
             if (term == 0) {
                 rejection = "not the leader, or not ready";
             } else if (waiting >= CALLS_MAX) {
-                rejection = CALLS_MAX + " fences are waiting";
+                rejection = CALLS_MAX + " reads are waiting for ReadIndex";
             } else if (leaseNanos > 0) {
                 waiting++;
                 leased =

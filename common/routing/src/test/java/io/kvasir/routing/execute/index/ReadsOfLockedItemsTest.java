@@ -72,7 +72,7 @@ class ReadsOfLockedItemsTest {
                         () -> ThreadLocalRandom.current().nextLong());
         cluster.node(1)
                 .onPassFeed(request ->
-                        cluster.node(1).fences().size() == 1
+                        cluster.node(1).feedBarriers().size() == 1
                                 ? PassFeedResponse.newBuilder()
                                         .setVersion(77)
                                         .addLocks(Lock.getDefaultInstance())
@@ -105,10 +105,10 @@ class ReadsOfLockedItemsTest {
         cluster.node(1)
                 .onPassFeed(request ->
                         request.getVersion() == 0
-                                ? locked.setVersion(cluster.node(1).fences().size()).build()
+                                ? locked.setVersion(cluster.node(1).feedBarriers().size()).build()
                                 : null);
         pass(Settlement.CARRIED_OUT);
-        assertThat(cluster.node(1).fences().getLast().getVersion()).isEqualTo(2);
+        assertThat(cluster.node(1).feedBarriers().getLast().getVersion()).isEqualTo(2);
     }
 
     @Test
@@ -119,13 +119,13 @@ class ReadsOfLockedItemsTest {
         var failed = PassFeedResponse.newBuilder();
         failed.getErrorBuilder().setCode(ErrorCode.UNAVAILABLE.number());
         node.onPassFeed(_ ->
-                switch (node.fences().size()) {
+                switch (node.feedBarriers().size()) {
                     case 1, 3 -> locked.build();
                     case 2 -> failed.build();
                     default -> null;
                 });
         pass(Settlement.CARRIED_OUT);
-        assertThat(node.fences())
+        assertThat(node.feedBarriers())
                 .extracting(PassFeedRequest::getVersion)
                 .containsExactly(0L, 0L, 0L, 0L);
     }
@@ -179,7 +179,7 @@ class ReadsOfLockedItemsTest {
     @Test
     void waitsForACommittedTransactionAfterApplyingIt() {
         pass(Settlement.CARRIED_OUT);
-        assertThat(cluster.node(1).fences())
+        assertThat(cluster.node(1).feedBarriers())
                 .extracting(PassFeedRequest::getVersion)
                 .containsExactly(0L, 0L);
     }
@@ -187,7 +187,7 @@ class ReadsOfLockedItemsTest {
     @Test
     void undecidedTransactionDoesNotBlockTheBarrier() {
         pass(Settlement.HIDE_NOTHING);
-        assertThat(cluster.node(1).fences())
+        assertThat(cluster.node(1).feedBarriers())
                 .extracting(PassFeedRequest::getVersion)
                 .containsExactly(0L, 77L);
     }
@@ -195,6 +195,6 @@ class ReadsOfLockedItemsTest {
     @Test
     void retriesAfterAnUnresolvableLock() {
         pass(Settlement.NOT_KNOWN);
-        assertThat(cluster.node(1).fences()).hasSizeGreaterThan(1);
+        assertThat(cluster.node(1).feedBarriers()).hasSizeGreaterThan(1);
     }
 }
