@@ -70,7 +70,7 @@ public record FakeBucket(ObjectStore store, BooleanSupplier breaks) {
             String key = entry.key();
             int end = delimiter.isEmpty() ? -1 : key.indexOf(delimiter, prefix.length());
             if (end < 0) {
-                String details = tag("Size", entry.bytes()) + tag("LastModified", entry.modified());
+                String details = tag("Size", entry.bytes());
                 all.put(key, "<Contents>" + tag("Key", key) + details + "</Contents>");
             } else {
                 String name = key.substring(0, end + delimiter.length());
