@@ -155,7 +155,8 @@ final class ShardReader {
     }
 
     /// Sends the request synchronously on this thread; nothing in it blocks.
-    private @Nullable ReadChangesResponse request(PartitionState owners, ShardSpan shard, long from) {
+    private @Nullable ReadChangesResponse request(
+            PartitionState owners, ShardSpan shard, long from) {
         String node = nodes.names.get(random.nextInt(nodes.names.size()));
         ReadChangesRequest request =
                 ReadChangesRequest.newBuilder()

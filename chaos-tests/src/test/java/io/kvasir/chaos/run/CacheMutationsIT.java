@@ -19,7 +19,10 @@ class CacheMutationsIT {
     void detectsIgnoredChangesAndLateTokens() throws Exception {
         List<Mutations.Line> lines =
                 new Mutations(directory, new Seed(7), _ -> {})
-                        .run(List.of(SafeguardMutation.CACHE_INVALIDATION, SafeguardMutation.CACHE_TOKEN));
+                        .run(
+                                List.of(
+                                        SafeguardMutation.CACHE_INVALIDATION,
+                                        SafeguardMutation.CACHE_TOKEN));
 
         assertThat(lines)
                 .hasSize(2)

@@ -22,7 +22,8 @@ class MutationsIT {
     void detectsSimulatedMutations() throws Exception {
         List<SafeguardMutation> simulated =
                 Arrays.stream(SafeguardMutation.values())
-                        .filter(mutation -> mutation.means() == SafeguardMutation.Environment.SIMULATION)
+                        .filter(mutation ->
+                                mutation.means() == SafeguardMutation.Environment.SIMULATION)
                         .toList();
         List<Mutations.Line> lines =
                 new Mutations(directory, new Seed(7).fork("mutations"), _ -> {}).run(simulated);

@@ -54,7 +54,8 @@ class PartitionSimulationTest {
     void detectsReadBarrierThatConfirmsNothing() {
         int caught = 0;
         for (int i = 0; i < 40 && caught == 0; i++) {
-            RunResult result = new PartitionRun(new Seed(i), ROUGH.withReadIndexConfirmed(false)).run();
+            RunResult result =
+                    new PartitionRun(new Seed(i), ROUGH.withReadIndexConfirmed(false)).run();
             caught +=
                     result.failures().stream().anyMatch(Verdict.Violated.class::isInstance) ? 1 : 0;
         }

@@ -116,7 +116,8 @@ public final class ControlPlane implements AutoCloseable {
     private static Parts open(ControlPlaneConfig config, Closing closing) throws IOException {
         ReplicaId self =
                 new ReplicaId(
-                        new NodeId(config.id()), StorageIdentity.of(config.data(), new SecureRandom()));
+                        new NodeId(config.id()),
+                        StorageIdentity.of(config.data(), new SecureRandom()));
         PrometheusMeterRegistry meters = Metrics.registry("control-plane", config.id());
         ServerTls tls =
                 closing.add(ServerTls.start(config.tls(), Role.MEMBER, config.host(), meters));
@@ -218,7 +219,8 @@ public final class ControlPlane implements AutoCloseable {
         PeersService peersService = peersService(parts, console);
         Consumer<Roster> polled = roster -> publish(parts, roster);
         VoterChanges membership =
-                new VoterChanges(parts.log(), parts.client(), peersService, parts.cluster(), polled);
+                new VoterChanges(
+                        parts.log(), parts.client(), peersService, parts.cluster(), polled);
         List<BindableService> services = services(parts, core, peersService, membership);
         RpcServer rpc =
                 closing.add(

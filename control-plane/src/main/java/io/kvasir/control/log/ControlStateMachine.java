@@ -43,8 +43,7 @@ public final class ControlStateMachine implements StateMachine, AutoCloseable {
     /// Opens the state machine from the snapshot in `directory`, if there is one.
     ///
     /// @throws CorruptSnapshotException if the snapshot is corrupt
-    public static ControlStateMachine open(Path directory, StateSource source)
-            throws IOException {
+    public static ControlStateMachine open(Path directory, StateSource source) throws IOException {
         return new ControlStateMachine(
                 new SnapshotFile(directory),
                 source,

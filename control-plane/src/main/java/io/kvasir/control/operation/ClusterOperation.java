@@ -68,7 +68,8 @@ public record ClusterOperation(
     }
 
     ClusterOperation begun(Instant at) {
-        return new ClusterOperation(kind, subject, goal, step, at, endedAt, bytesDone, bytesTotal, other);
+        return new ClusterOperation(
+                kind, subject, goal, step, at, endedAt, bytesDone, bytesTotal, other);
     }
 
     /// @param exists whether a partition currently exists

@@ -15,9 +15,12 @@ import java.util.function.Predicate;
 ///
 /// @param running in start order
 /// @param ended most recent first
-public record OperationHistory(SequencedMap<ClusterOperation.Key, ClusterOperation> running, List<ClusterOperation> ended) {
+public record OperationHistory(
+        SequencedMap<ClusterOperation.Key, ClusterOperation> running,
+        List<ClusterOperation> ended) {
     static final int ENDED_MAX = 200;
-    public static final OperationHistory EMPTY = new OperationHistory(new LinkedHashMap<>(), List.of());
+    public static final OperationHistory EMPTY =
+            new OperationHistory(new LinkedHashMap<>(), List.of());
 
     public OperationHistory {
         running = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(running));
@@ -28,7 +31,8 @@ public record OperationHistory(SequencedMap<ClusterOperation.Key, ClusterOperati
     /// operation even if its child loses its first leader.
     ///
     /// @param exists whether a partition currently exists
-    public OperationHistory observed(List<ClusterOperation> now, Instant at, Predicate<PartitionId> exists) {
+    public OperationHistory observed(
+            List<ClusterOperation> now, Instant at, Predicate<PartitionId> exists) {
         SequencedMap<ClusterOperation.Key, ClusterOperation> next = new LinkedHashMap<>();
         Deque<ClusterOperation> over = new ArrayDeque<>(ended);
         for (ClusterOperation operation : now) {

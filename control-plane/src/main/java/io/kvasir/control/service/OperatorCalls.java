@@ -294,12 +294,18 @@ public final class OperatorCalls {
                     case DRAIN -> {
                         Calls.run(commands, gate, new Command.MarkNode(node, true));
                         yield operation(
-                                ClusterOperation.Kind.DRAIN, name, "holds nothing", drainStatus(node));
+                                ClusterOperation.Kind.DRAIN,
+                                name,
+                                "holds nothing",
+                                drainStatus(node));
                     }
                     case UNDRAIN -> {
                         Calls.run(commands, gate, new Command.MarkNode(node, false));
                         yield operation(
-                                ClusterOperation.Kind.UNDRAIN, name, "receives replicas again", "ordered");
+                                ClusterOperation.Kind.UNDRAIN,
+                                name,
+                                "receives replicas again",
+                                "ordered");
                     }
                     case REMOVE -> {
                         Calls.run(commands, gate, removal(node));
@@ -409,8 +415,10 @@ public final class OperatorCalls {
         return node;
     }
 
-    private ClusterOperation operation(ClusterOperation.Kind kind, String subject, String goal, String step) {
-        return new ClusterOperation(kind, subject, goal, step, clock.instant(), Optional.empty(), 0, 0);
+    private ClusterOperation operation(
+            ClusterOperation.Kind kind, String subject, String goal, String step) {
+        return new ClusterOperation(
+                kind, subject, goal, step, clock.instant(), Optional.empty(), 0, 0);
     }
 
     private OperationResponse response(ClusterOperation operation) {

@@ -60,7 +60,8 @@ final class SplitChanges {
                     MergeChanges.retryable("the group of " + entry.id() + " has not formed yet"));
         }
         if (state.mergeOf(entry.id()).isPresent()) {
-            return Optional.of(MergeChanges.retryable(entry.id() + " is being merged with a neighbour"));
+            return Optional.of(
+                    MergeChanges.retryable(entry.id() + " is being merged with a neighbour"));
         }
         if (state.partitions().size() >= PARTITIONS_MAX) {
             return Optional.of(

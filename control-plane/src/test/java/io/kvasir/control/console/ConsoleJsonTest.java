@@ -131,7 +131,8 @@ class ConsoleJsonTest {
                 snapshot,
                 tables,
                 HealthReport.newBuilder().setVerdict(HealthReport.Verdict.DEGRADED).build(),
-                new OperationHistory(new LinkedHashMap<>(Map.of(running.key(), running)), List.of(ended)),
+                new OperationHistory(
+                        new LinkedHashMap<>(Map.of(running.key(), running)), List.of(ended)),
                 PLAN,
                 Duration.ofNanos(1_500_000),
                 new ClusterDocument.Members("c1", Optional.empty(), List.of("c1", "c2")));

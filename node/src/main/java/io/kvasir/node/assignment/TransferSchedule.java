@@ -175,7 +175,9 @@ public final class TransferSchedule {
     /// Whether this node's disk is full, and the successor is among a majority with more space.
     private static boolean relieves(ReplicaId successor, ReplicaStatus status, DiskPressure own) {
         Predicate<ReplicaId> better =
-                each -> !status.disk(each).isAtLeast(own) && ReplicaPlanner.isCaughtUp(each, status);
+                each ->
+                        !status.disk(each).isAtLeast(own)
+                                && ReplicaPlanner.isCaughtUp(each, status);
         return own.isAtLeast(DiskPressure.FULL)
                 && better.test(successor)
                 && 2 * status.followers().keySet().stream().filter(better).count()
@@ -200,7 +202,8 @@ public final class TransferSchedule {
         List<ReplicaId> successors =
                 status.members().stream()
                         .map(Member::replica)
-                        .filter(each -> !each.equals(self) && ReplicaPlanner.isCaughtUp(each, status))
+                        .filter(each ->
+                                !each.equals(self) && ReplicaPlanner.isCaughtUp(each, status))
                         .sorted(
                                 Comparator.comparing(
                                                 (ReplicaId each) -> !isFit(each, status, advice))

@@ -54,7 +54,8 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
     /// Counts the open shards in a partition's range.
     public int openShards(KeyRange owned) {
         return current()
-                .map(stream -> (int) stream.shardsOf(owned).stream().filter(ShardSpan::isOpen).count())
+                .map(stream ->
+                        (int) stream.shardsOf(owned).stream().filter(ShardSpan::isOpen).count())
                 .orElse(0);
     }
 

@@ -108,7 +108,8 @@ public final class Proposer {
 
     /// @param deadlineNanos on the monotonic clock; operations not evaluated by then are dropped
     /// @return completes with one outcome per command, never exceptionally
-    public CompletableFuture<WriteOutcomes> submit(List<WriteCommand> commands, long deadlineNanos) {
+    public CompletableFuture<WriteOutcomes> submit(
+            List<WriteCommand> commands, long deadlineNanos) {
         return submit(commands, deadlineNanos, null);
     }
 

@@ -97,7 +97,10 @@ final class Submission {
         }
     }
 
-    Submission(List<? extends LeaderCommand> commands, long deadlineNanos, @Nullable LockWait lockWait) {
+    Submission(
+            List<? extends LeaderCommand> commands,
+            long deadlineNanos,
+            @Nullable LockWait lockWait) {
         this.lockWait = lockWait;
         outcomes = new CommandOutcome[commands.size()];
         waiting = commands.size();

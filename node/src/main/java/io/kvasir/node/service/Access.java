@@ -140,7 +140,8 @@ final class Access {
                         leads(replica, caller)
                                 .thenApply(leads -> {
                                     if (!leads) {
-                                        throw new RejectedException(StorageErrors.notLeader(replica));
+                                        throw new RejectedException(
+                                                StorageErrors.notLeader(replica));
                                     }
                                     return replica;
                                 }));
@@ -159,7 +160,8 @@ final class Access {
     record Admitted(Replica replica, long stalenessMs) {}
 
     /// Waits until the replica may serve the read.
-    CompletableFuture<Admitted> admit(ReadRequest request, List<KeyRange> ranges, IncomingCall caller) {
+    CompletableFuture<Admitted> admit(
+            ReadRequest request, List<KeyRange> ranges, IncomingCall caller) {
         return request.getConsistency() == Consistency.STRONG
                 ? leader(request.getPartition(), ranges, caller)
                         .thenCompose(Access::afterBarrier)
@@ -191,7 +193,8 @@ final class Access {
     }
 
     /// @return the maximum staleness in milliseconds, rounded up
-    private CompletableFuture<Long> fresh(Replica replica, ReadRequest request, IncomingCall caller) {
+    private CompletableFuture<Long> fresh(
+            Replica replica, ReadRequest request, IncomingCall caller) {
         if (replica.quarantine().isPresent()) {
             throw notCaughtUp("the replica is damaged: " + replica.quarantine().get());
         }

@@ -199,7 +199,11 @@ final class BulkRequests {
 
     /// Long-polls until there are records or the time is up.
     private CompletableFuture<ReadLogResponse> poll(
-            ReadLogRequest request, Target target, long after, long untilNanos, IncomingCall caller) {
+            ReadLogRequest request,
+            Target target,
+            long after,
+            long untilNanos,
+            IncomingCall caller) {
         return read(
                         target,
                         Priority.HIGH,

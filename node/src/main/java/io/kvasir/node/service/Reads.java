@@ -63,7 +63,9 @@ final class Reads {
 
     /// Prefetches from disk while the read awaits admission.
     private CompletableFuture<Access.Admitted> loaded(
-            ReadRequest request, CompletableFuture<Access.Admitted> admission, IncomingCall caller) {
+            ReadRequest request,
+            CompletableFuture<Access.Admitted> admission,
+            IncomingCall caller) {
         Replica replica =
                 admission.isDone() || !ReadAhead.isWorthwhile(request.getKeys())
                         ? null

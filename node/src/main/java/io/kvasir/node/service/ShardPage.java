@@ -42,7 +42,8 @@ final class ShardPage {
 
     /// @param owned the part of the shard's key range that the partition holds
     /// @param trimmed the trim point; earlier versions are not scanned
-    ShardPage(ReadChangesRequest request, ShardSpan shard, KeyRange owned, long trimmed, Tier tier) {
+    ShardPage(
+            ReadChangesRequest request, ShardSpan shard, KeyRange owned, long trimmed, Tier tier) {
         this.request = request;
         this.shard = shard;
         this.owned = owned;

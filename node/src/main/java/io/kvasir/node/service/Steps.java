@@ -189,7 +189,8 @@ public final class Steps {
             }
             case ActionResult.ConditionFailed(var attributes) -> {
                 wire.setError(
-                        StorageErrors.of(ErrorCode.CONDITION_FAILED, "The conditional request failed"));
+                        StorageErrors.of(
+                                ErrorCode.CONDITION_FAILED, "The conditional request failed"));
                 attributes.ifPresent(bytes -> wire.setAttributes(Reader.bytes(bytes)));
             }
             case ActionResult.Conflict(TransactionId holder, long ageMs) ->
@@ -201,7 +202,8 @@ public final class Steps {
     }
 
     static StorageError conflict(TransactionId holder, long ageMs) {
-        return StorageErrors.of(ErrorCode.TRANSACTION_CONFLICT, "Transaction is ongoing for the item")
+        return StorageErrors.of(
+                        ErrorCode.TRANSACTION_CONFLICT, "Transaction is ongoing for the item")
                 .toBuilder()
                 .setLockedBy(wire(holder))
                 .setLockedForMs(ageMs)

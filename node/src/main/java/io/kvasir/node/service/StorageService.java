@@ -118,8 +118,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.pacer = replicas.pacer();
         this.reads = new Reads(replicas, access, new Reader(expressions), capacity, disk);
         this.writes = new Writes(access, commands, capacity);
-        this.transactions =
-                new StepRequests(replicas, access, new Steps(commands), capacity);
+        this.transactions = new StepRequests(replicas, access, new Steps(commands), capacity);
         this.locks = new Locks(replicas);
         this.feeds = new FeedRequests(access, capacity);
         this.feedBarrier = new FeedBarrier(replicas, access, disk, indexes);
@@ -193,7 +192,8 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 WriteResponse::getError);
     }
 
-    private CompletableFuture<TransactResponse> transact(TransactRequest request, IncomingCall caller) {
+    private CompletableFuture<TransactResponse> transact(
+            TransactRequest request, IncomingCall caller) {
         return slow.watch(
                 "transact",
                 request,

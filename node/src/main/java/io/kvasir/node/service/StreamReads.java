@@ -63,7 +63,8 @@ final class StreamReads {
         return state.tables().rules(table).map(TableRules::streams).orElse(TableStreams.NONE);
     }
 
-    CompletableFuture<ReadChangesResponse> changes(ReadChangesRequest request, IncomingCall caller) {
+    CompletableFuture<ReadChangesResponse> changes(
+            ReadChangesRequest request, IncomingCall caller) {
         KeyspaceId table = new KeyspaceId(request.getKeyspace());
         if (!request.getAfterKey().isEmpty()
                 && !GlobalKey.keyspaceRange(table)

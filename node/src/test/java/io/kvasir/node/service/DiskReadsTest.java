@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class DiskReadsTest {
     private static final int BUSY = 1;
     private static final int QUIET = 2;
-    private static final IncomingCall NO_DEADLINE = new IncomingCall(null, Runnable::run, System::nanoTime);
+    private static final IncomingCall NO_DEADLINE =
+            new IncomingCall(null, Runnable::run, System::nanoTime);
 
     private final Queue<Runnable> pool = new ArrayDeque<>();
     private final DiskReads reads = new DiskReads(pool::add, pool::add);
@@ -59,7 +60,8 @@ class DiskReadsTest {
     @Test
     void dropsExpiredReadWithoutUsingTheDisk() {
         IncomingCall late =
-                new IncomingCall(Deadline.after(-1, TimeUnit.SECONDS), Runnable::run, System::nanoTime);
+                new IncomingCall(
+                        Deadline.after(-1, TimeUnit.SECONDS), Runnable::run, System::nanoTime);
 
         CompletableFuture<Boolean> read = read(BUSY, 1, late);
         pool.forEach(Runnable::run);

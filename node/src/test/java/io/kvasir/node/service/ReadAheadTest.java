@@ -30,7 +30,8 @@ class ReadAheadTest {
                     .addKeys(ItemCodec.toWire(Bytes.utf8("b")))
                     .build();
 
-    private static final IncomingCall CALLER = new IncomingCall(null, Runnable::run, System::nanoTime);
+    private static final IncomingCall CALLER =
+            new IncomingCall(null, Runnable::run, System::nanoTime);
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final DiskReads reads = new DiskReads(thread, thread);

@@ -100,7 +100,8 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
         }
     }
 
-    private static boolean fallsBack(ApiOperation operation, Structure request, DynamoDbException e) {
+    private static boolean fallsBack(
+            ApiOperation operation, Structure request, DynamoDbException e) {
         return operation.forwarding().apply(request) == Forwarding.READ_WITH_FALLBACK
                 && e.error().type().status() >= 500;
     }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 public record RemoteEnd(String address, boolean isSecure) {
     static final RemoteEnd UNKNOWN = new RemoteEnd("", false);
 
-    private static final AttributeKey<RemoteEnd> OF_CHANNEL = AttributeKey.valueOf(RemoteEnd.class, "peer");
+    private static final AttributeKey<RemoteEnd> OF_CHANNEL =
+            AttributeKey.valueOf(RemoteEnd.class, "peer");
 
     public static RemoteEnd of(@Nullable SocketAddress remote, boolean isSecure) {
         return new RemoteEnd(

@@ -547,7 +547,8 @@ class AuthorizationTest {
         RequestGuard guard =
                 table.control(cluster)
                         .begin(
-                                new Origin("grpc", "RestoreItems", new RemoteEnd("127.0.0.1", true)),
+                                new Origin(
+                                        "grpc", "RestoreItems", new RemoteEnd("127.0.0.1", true)),
                                 "root",
                                 "TOTAL");
         Item key = Item.of("a", AttributeValue.of("ann")).with("b", AttributeValue.of("1"));

@@ -151,7 +151,8 @@ class StsEndpointTest {
     @Test
     void startsNoSessionInPlainTextExceptOnLoopback() {
         assertThat(post(FORM, new RemoteEnd("::1", false), true)).contains("InvalidIdentityToken");
-        assertThat(post(FORM, new RemoteEnd("192.0.2.1", false), true)).contains("AccessDenied", "TLS");
+        assertThat(post(FORM, new RemoteEnd("192.0.2.1", false), true))
+                .contains("AccessDenied", "TLS");
         assertThat(directory.resolve("audit"))
                 .content()
                 .contains("denial", "192.0.2.1", "role/shop")

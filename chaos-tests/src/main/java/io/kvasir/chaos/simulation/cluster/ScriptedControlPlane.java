@@ -241,7 +241,9 @@ public final class ScriptedControlPlane {
     private static void abandon(Replica left, Epoch epoch) {
         var _ =
                 left.proposer()
-                        .submit(SystemCommand.exclusive((state, _, _) -> Merges.abandon(state, epoch)));
+                        .submit(
+                                SystemCommand.exclusive(
+                                        (state, _, _) -> Merges.abandon(state, epoch)));
     }
 
     private void abort(Replica left, Replica right, Sealed seal) {

@@ -70,7 +70,8 @@ public final class Execution {
     }
 
     /// Executes each write independently. Outcomes are in the order of the writes.
-    public CompletableFuture<List<KeyWriteOutcome>> write(List<KeyWrite> writes, Deadline deadline) {
+    public CompletableFuture<List<KeyWriteOutcome>> write(
+            List<KeyWrite> writes, Deadline deadline) {
         return new WriteRun(this, writes, deadline).run();
     }
 

@@ -180,7 +180,8 @@ public final class PagePreparation {
             bound.requireScalarKeys(order.table());
             IndexReads.requireProjected(order, bound.paths());
             return new Selection(
-                    Optional.of(ExpressionEncoder.projection(page.projection(), page.substitutions())),
+                    Optional.of(
+                            ExpressionEncoder.projection(page.projection(), page.substitutions())),
                     IndexReads.lacksAny(order, bound.paths()));
         }
         return index.isPresent() && !index.get().wholeItems()
@@ -223,7 +224,8 @@ public final class PagePreparation {
         Optional<Expression> filter =
                 page.filter().isEmpty()
                         ? Optional.empty()
-                        : Optional.of(ExpressionEncoder.expression(page.filter(), page.substitutions()));
+                        : Optional.of(
+                                ExpressionEncoder.expression(page.filter(), page.substitutions()));
         return Optional.of(
                 new RangeScan(
                         order.isLocal() ? items : rest,

@@ -41,7 +41,8 @@ public final class TransactionRecovery {
     ///
     /// @param locked an item that the attempt is known to have locked, if any
     public static Protocol<Recovery> recover(TransactionId id, Optional<Bytes> locked) {
-        List<PreparedKey> seen = locked.map(key -> List.of(new PreparedKey(key, 0))).orElse(List.of());
+        List<PreparedKey> seen =
+                locked.map(key -> List.of(new PreparedKey(key, 0))).orElse(List.of());
         return Protocol.send(new Step.Decide(id, false, seen), Within.DEADLINE)
                 .then(outcomes ->
                         record(outcomes.getFirst())
@@ -73,7 +74,11 @@ public final class TransactionRecovery {
                         .filter(record -> record.getState() == TransactRecord.State.COMMITTED);
         return committed.isEmpty()
                 ? new Done<>(Settlement.HIDE_NOTHING)
-                : carryOut(id, committed.get(), List.of(new PreparedKey(locked, 0)), Within.DEADLINE)
+                : carryOut(
+                                id,
+                                committed.get(),
+                                List.of(new PreparedKey(locked, 0)),
+                                Within.DEADLINE)
                         .then(carriedOut ->
                                 new Done<>(
                                         carriedOut

@@ -18,7 +18,8 @@ import java.util.OptionalLong;
 /// @param key the item's global key
 /// @param generation present for a write of another region, which keeps its stamp; empty for one
 ///   that fills a new table
-public record LoadCommand(Bytes key, KeyState state, OptionalLong generation) implements LeaderCommand {
+public record LoadCommand(Bytes key, KeyState state, OptionalLong generation)
+        implements LeaderCommand {
     public LoadCommand {
         Stamp stamp = state.stamp();
         if (GlobalKey.itemCollectionBytes(ByteBuffer.wrap(key.array())) == 0) {

@@ -25,7 +25,8 @@ public final class WriteAdmission {
     /// Returns the failure of a command that must not be evaluated, or null if it may be.
     ///
     /// @param nowMs the cluster time
-    public static @Nullable Failed rejection(LeaderCommand command, PartitionState state, long nowMs) {
+    public static @Nullable Failed rejection(
+            LeaderCommand command, PartitionState state, long nowMs) {
         for (Bytes key : command.keys()) {
             if (!state.range().contains(key)) {
                 return Failed.of(

@@ -14,7 +14,8 @@ import java.util.Optional;
 /// @param range the range of global keys
 /// @param opened all changes in the shard have higher versions
 /// @param closed the last version that can belong to the shard; 0 if it is open
-public record ShardSpan(String id, Optional<String> parent, KeyRange range, long opened, long closed) {
+public record ShardSpan(
+        String id, Optional<String> parent, KeyRange range, long opened, long closed) {
     private static final String PREFIX = "shardId-";
     private static final int MILLIS_DIGITS = 20;
 

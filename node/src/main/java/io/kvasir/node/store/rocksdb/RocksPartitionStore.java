@@ -179,7 +179,8 @@ final class RocksPartitionStore implements PartitionStore {
     public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
         Generation generation = acquire();
         try {
-            return new ColumnFamilyScan(database, generation, range, direction, tier, visitor).run(null);
+            return new ColumnFamilyScan(database, generation, range, direction, tier, visitor)
+                    .run(null);
         } catch (RocksDBException e) {
             throw failure("scan", e);
         } finally {

@@ -111,7 +111,8 @@ final class LegacyConditions {
         return String.join(" AND ", terms(request, parameter, to));
     }
 
-    private static List<String> terms(Structure request, String parameter, PlaceholderAllocator to) {
+    private static List<String> terms(
+            Structure request, String parameter, PlaceholderAllocator to) {
         SequencedMap<String, Structure> conditions = request.entries(parameter);
         List<String> terms = new ArrayList<>();
         conditions.forEach((attribute, condition) -> terms.add(term(attribute, condition, to)));

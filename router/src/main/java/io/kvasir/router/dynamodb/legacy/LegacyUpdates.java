@@ -77,7 +77,8 @@ final class LegacyUpdates {
         return String.join(" ", sections);
     }
 
-    private static String appended(String name, AttributeValue.ListValue list, PlaceholderAllocator to) {
+    private static String appended(
+            String name, AttributeValue.ListValue list, PlaceholderAllocator to) {
         String none = to.value(new AttributeValue.ListValue(List.of()));
         return name
                 + " = list_append(if_not_exists("

@@ -105,7 +105,8 @@ public record ApiOperation(
 
     /// Replaces the check of the shape's constraints.
     public ApiOperation withConstraints(Consumer<Structure> check) {
-        return new ApiOperation(service, name, input, check, rule, handler, blocks, forwarding, cost);
+        return new ApiOperation(
+                service, name, input, check, rule, handler, blocks, forwarding, cost);
     }
 
     /// Adds a check that runs before the constraints.
@@ -115,7 +116,8 @@ public record ApiOperation(
 
     /// Only blocking operations can be forwarded.
     public ApiOperation forwardedAs(Function<Structure, Forwarding> kind) {
-        return new ApiOperation(service, name, input, constraints, rule, handler, blocks, kind, cost);
+        return new ApiOperation(
+                service, name, input, constraints, rule, handler, blocks, kind, cost);
     }
 
     public ApiOperation costing(Cost kind) {

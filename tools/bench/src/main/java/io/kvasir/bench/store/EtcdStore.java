@@ -99,7 +99,8 @@ public final class EtcdStore implements Store {
                             RANGE,
                             EtcdMessages.range(
                                     member(collection, 0), end(collection), count, true));
-            case StoreOperation.Count(long counter) -> count(EtcdMessages.utf8("counter-" + counter));
+            case StoreOperation.Count(long counter) ->
+                    count(EtcdMessages.utf8("counter-" + counter));
             case StoreOperation.Featured _, StoreOperation.Transfer _ ->
                     throw new IllegalArgumentException("" + operation);
             case StoreOperation.PutAll(List<Long> keys, Bytes value) ->
@@ -118,7 +119,8 @@ public final class EtcdStore implements Store {
         return switch (operation) {
             case StoreOperation.Put(long key, Bytes value) ->
                     start(PUT, EtcdMessages.put(key(key), value.array()));
-            case StoreOperation.Get(long key, Freshness freshness) when freshness == Freshness.STRONG ->
+            case StoreOperation.Get(long key, Freshness freshness)
+                    when freshness == Freshness.STRONG ->
                     start(RANGE, EtcdMessages.range(key(key), false));
             default -> Store.super.start(operation);
         };

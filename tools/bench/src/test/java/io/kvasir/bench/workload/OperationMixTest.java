@@ -75,7 +75,8 @@ class OperationMixTest {
         int[] read = new int[(int) DATA.collections()];
         int adds = 0;
         for (int round = 0; round < 2; round++) {
-            OperationMix operations = new OperationMix(Workload.YCSB_E, DATA, Freshness.STRONG, random);
+            OperationMix operations =
+                    new OperationMix(Workload.YCSB_E, DATA, Freshness.STRONG, random);
             for (int i = 0; i < 2000; i++) {
                 switch (operations.next(random)) {
                     case StoreOperation.PutIn(long _, long place, Bytes _) -> {

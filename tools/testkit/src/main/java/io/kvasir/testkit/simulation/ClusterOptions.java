@@ -20,8 +20,8 @@ import java.time.Duration;
 /// @param flushInterval the time between calls of `StateMachine.flush`
 /// @param preservedEntries the number of entries kept in the log below the flushed position, for
 ///   lagging followers
-/// @param readIndexConfirmed false deliberately breaks the read barrier: it passes whenever the replica
-///   believes that it is the leader
+/// @param readIndexConfirmed false deliberately breaks the read barrier: it passes whenever the
+///   replica believes that it is the leader
 /// @param logSynced false deliberately breaks the log: an entry counts as stored before it is
 ///   durable
 public record ClusterOptions(

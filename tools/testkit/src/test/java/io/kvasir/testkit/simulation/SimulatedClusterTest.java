@@ -97,7 +97,8 @@ class SimulatedClusterTest {
 
     @Test
     void brokenReadBarrierPassesOnIsolatedLeader() {
-        assertThat(staleReadBarrierPassed(new Seed(1), CALM.withReadIndexConfirmed(false))).isTrue();
+        assertThat(staleReadBarrierPassed(new Seed(1), CALM.withReadIndexConfirmed(false)))
+                .isTrue();
     }
 
     /// Returns whether a read barrier on the old leader passes after a new leader has acknowledged
@@ -109,7 +110,8 @@ class SimulatedClusterTest {
         return readBarrierPassesOnceCutOff(journals, old, old.equals("a") ? "b" : "a");
     }
 
-    private static boolean readBarrierPassesOnceCutOff(JournalCluster journals, String old, String next) {
+    private static boolean readBarrierPassesOnceCutOff(
+            JournalCluster journals, String old, String next) {
         journals.cluster.isolate(old);
         assertThat(journals.cluster.elect(GROUP, next)).isTrue();
         AppendResult written = journals.simulation.await(journals.append(next, "new"), SOON);

@@ -149,7 +149,8 @@ record BatchGetItemHandler(Core core) implements ApiOperation.Handler<byte[]> {
         return expressions;
     }
 
-    private static KeysOfTable keysOfTable(String name, Structure table, ValidatedExpressions expressions) {
+    private static KeysOfTable keysOfTable(
+            String name, Structure table, ValidatedExpressions expressions) {
         List<Item> keys = table.attributeMaps("Keys").stream().map(AttributeMap::item).toList();
         return new KeysOfTable(
                 Core.name(name),

@@ -79,7 +79,8 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
 
     /// Errors in parameters are reported as they are; errors in a statement include its index.
     private static List<Statement> statements(List<Structure> given) {
-        List<List<AttributeValue>> parameters = given.stream().map(StatementRunner::parameters).toList();
+        List<List<AttributeValue>> parameters =
+                given.stream().map(StatementRunner::parameters).toList();
         List<Statement> statements = new ArrayList<>();
         for (int i = 0; i < given.size(); i++) {
             try {
@@ -177,7 +178,9 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
     /// Rejects an EXISTS that has a key but no further condition.
     private static void requireCondition(int i, Statement statement, Table table) {
         if (statement instanceof Statement.Exists exists
-                && StatementRunner.checked(() -> exists.keyed(table.keySchema())).rest().isEmpty()) {
+                && StatementRunner.checked(() -> exists.keyed(table.keySchema()))
+                        .rest()
+                        .isEmpty()) {
             throw invalid(i, "EXISTS() must contain a single item read with additional condition");
         }
     }

@@ -80,7 +80,8 @@ record QueryHandler(Core core) implements ApiOperation.Handler<byte[]> {
                 request, order, core.await(call, by -> core.items().query(query, by)));
     }
 
-    private static void checkTable(Structure request, ValidatedExpressions expressions, ItemOrder order) {
+    private static void checkTable(
+            Structure request, ValidatedExpressions expressions, ItemOrder order) {
         PageRequests.checkStartKey(request, order, PageRequests.INVALID_START);
         // DynamoDB checks each attribute of the start key together with its key condition.
         order.partitionKey().forEach(key -> PageRequests.checkStartAttribute(request, key));

@@ -12,7 +12,8 @@ public final class QueryOperations {
 
     public static List<ApiOperation> all(Core core) {
         return List.of(
-                ApiOperation.blocking(QueryHandler.INPUT, AccessRule.PRECHECK, new QueryHandler(core))
+                ApiOperation.blocking(
+                                QueryHandler.INPUT, AccessRule.PRECHECK, new QueryHandler(core))
                         .checkingFirst(request -> ParameterCheck.operator(request, ""))
                         .costing(ApiOperation.Cost.LARGE_READ),
                 ApiOperation.blocking(ScanHandler.INPUT, AccessRule.PRECHECK, new ScanHandler(core))

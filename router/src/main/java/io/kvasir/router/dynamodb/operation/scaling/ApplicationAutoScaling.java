@@ -55,11 +55,14 @@ public record ApplicationAutoScaling(Core core, TableArn arn) {
                         ApiOperation.blocking(ScalingShapes.REGISTER, change, this::register),
                         ApiOperation.blocking(ScalingShapes.DEREGISTER, change, this::deregister),
                         ApiOperation.blocking(ScalingShapes.PUT_POLICY, change, this::putPolicy),
-                        ApiOperation.blocking(ScalingShapes.DELETE_POLICY, change, this::deletePolicy),
-                        ApiOperation.blocking(ScalingShapes.DESCRIBE_TARGETS, describe, this::targets),
+                        ApiOperation.blocking(
+                                ScalingShapes.DELETE_POLICY, change, this::deletePolicy),
+                        ApiOperation.blocking(
+                                ScalingShapes.DESCRIBE_TARGETS, describe, this::targets),
                         ApiOperation.blocking(
                                 ScalingShapes.DESCRIBE_POLICIES, describe, this::policies),
-                        ApiOperation.blocking(ScalingShapes.LIST_TAGS, listTags, (_, _) -> noTags()))
+                        ApiOperation.blocking(
+                                ScalingShapes.LIST_TAGS, listTags, (_, _) -> noTags()))
                 .map(operation -> operation.inService(SERVICE))
                 .toList();
     }

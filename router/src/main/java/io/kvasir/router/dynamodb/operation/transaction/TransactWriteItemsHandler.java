@@ -204,7 +204,8 @@ record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte
     }
 
     /// Very deep nesting is reported only after the expressions have been checked.
-    private ValidatedExpressions checked(Structure action, AttributeMap attributes, boolean isItem) {
+    private ValidatedExpressions checked(
+            Structure action, AttributeMap attributes, boolean isItem) {
         boolean isDeep =
                 attributes.fault() != null
                         && attributes.fault().kind() == ValueFault.Kind.DEEP_NESTING;
