@@ -116,9 +116,10 @@ final class Memberships {
                 });
     }
 
+    /// Empty for a sole member, whose address may have changed because nobody needed it.
     private static Optional<Member> present(ReplicaStatus status, ReplicaId replica) {
         return status.members().stream()
-                .filter(member -> member.replica().equals(replica))
+                .filter(member -> member.replica().equals(replica) && status.members().size() > 1)
                 .findFirst();
     }
 

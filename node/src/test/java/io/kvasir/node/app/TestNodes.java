@@ -159,6 +159,12 @@ final class TestNodes implements AutoCloseable {
         }
     }
 
+    void restartOnOtherPorts(String name) {
+        stop(name);
+        known.remove(name);
+        start(name);
+    }
+
     /// Names a table, as the control plane does for the keyspaces that nodes report.
     void name(KeyspaceId keyspace, String table) {
         var shares = KeyspaceShares.newBuilder().setKeyspace(keyspace.value()).setTable(table);
