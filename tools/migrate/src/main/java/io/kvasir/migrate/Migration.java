@@ -150,7 +150,13 @@ final class Migration implements AutoCloseable {
     }
 
     private boolean isEmptyDestination() {
-        return clients.kvasir().describeTable(name).keySchema().equals(source.schema())
+        TableDescription destination = clients.kvasir().describeTable(name);
+        if (destination.id().equals(source.description().tableId())) {
+            throw new MigrationException(
+                    name
+                            + ": the source is Kvasir's own table; check --source-endpoint and AWS_ENDPOINT_URL_DYNAMODB");
+        }
+        return destination.keySchema().equals(source.schema())
                 && kvasir.scan(0, 1, Optional.empty(), 1).items().isEmpty();
     }
 

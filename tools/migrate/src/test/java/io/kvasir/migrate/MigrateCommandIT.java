@@ -297,6 +297,17 @@ class MigrateCommandIT {
     }
 
     @Test
+    void rejectsKvasirsOwnTableAsTheSource() throws IOException {
+        var proxy = new FaultyProxy(kvasir.dynamoDbEndpoint(), 64);
+        try (var fixture = new MigrationFixture("Same", proxy, kvasir, directory)) {
+            fixture.create(0);
+            for (String command : List.of("plan", "run --enable-stream")) {
+                assertThat(fixture.migrate(1, command)).contains("is Kvasir's own table");
+            }
+        }
+    }
+
+    @Test
     void planChangesNothingAndRunRejectsWhatItCannotMove() throws IOException {
         try (var fixture = fixture("Plans", 3)) {
             assertThat(fixture.migrate(0, "plan"))
