@@ -93,7 +93,7 @@ public final class RatisReplicationServer implements ReplicationServer {
 
     /// Starts the server, which is listening on return.
     ///
-    /// @throws IOException if the port cannot be bound or the directory cannot be used
+    /// @throws IOException if the port cannot be bound
     public RatisReplicationServer(
             RatisConfig config, FatalHandler fatal, ReplicationMetrics metrics) throws IOException {
         PrivateMember.requireAll();
@@ -170,12 +170,8 @@ public final class RatisReplicationServer implements ReplicationServer {
                 Thread.ofPlatform().daemon().name(name).factory());
     }
 
-    private LogWriter writer(RatisConfig config, FatalHandler fatal, ReplicationMetrics metrics)
-            throws IOException {
-        return new LogWriter(
-                files.logs(),
-                files.journal(),
-                RatisSettings.logEntryBytes(config),
+    private LogWriter writer(RatisConfig config, FatalHandler fatal, ReplicationMetrics metrics) {
+        var listener =
                 new LogWriter.Listener() {
                     @Override
                     public void synced(int logs, long nanos) {
@@ -191,7 +187,15 @@ public final class RatisReplicationServer implements ReplicationServer {
                     public void doubted() {
                         files.doubtAll();
                     }
-                });
+                };
+        try {
+            return new LogWriter(
+                    files.logs(), files.journal(), RatisSettings.logEntryBytes(config), listener);
+        } catch (IOException e) {
+            // Unchecked, so that the stack trace is printed: a failed read or sync names no file.
+            throw new IllegalStateException(
+                    "cannot recover the Raft logs in " + config.directory(), e);
+        }
     }
 
     /// Runs a replica's asynchronous task. After a sync the task is the response to the leader,

@@ -243,6 +243,20 @@ final class CorruptLogIT {
     }
 
     @Test
+    void namesTheDirectoryIfTheJournalIsUnreadable() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, root)) {
+            TestCluster.Node node = cluster.leader();
+            node.stop();
+            Path journal = new GroupFiles(node.directory).journal().resolve("0");
+            Files.delete(journal);
+            Files.createDirectory(journal);
+            assertThatThrownBy(node::start)
+                    .hasMessage("cannot recover the Raft logs in " + node.directory)
+                    .hasCauseInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
     void rejectsAllLogsAfterJournalCorruption() throws IOException {
         try (TestCluster cluster = TestCluster.of(3, root)) {
             cluster.write("one");
