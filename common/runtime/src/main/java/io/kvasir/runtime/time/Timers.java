@@ -34,13 +34,13 @@ public interface Timers {
 
     /// Starts a virtual thread.
     ///
-    /// @return an action that interrupts the thread and waits for its end
+    /// @return an action that interrupts the thread and waits up to 30 seconds for its end
     default Runnable start(String name, Runnable work) {
         Thread thread = Thread.ofVirtual().name(name).start(work);
         return () -> {
             thread.interrupt();
             try {
-                thread.join();
+                thread.join(Duration.ofSeconds(30));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
