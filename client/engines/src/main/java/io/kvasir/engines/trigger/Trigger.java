@@ -86,8 +86,8 @@ public final class Trigger {
                             .accept(
                                     "changes before "
                                             + changes.changes().getFirst().change().time()
-                                            + " may have been missed: the group was inactive for"
-                                            + " longer than the stream's retention");
+                                            + " may have been missed: the stream discarded them"
+                                            + " before the group read them");
                 }
                 deliverBatch(changes, member::holdsLease);
             });

@@ -9,8 +9,8 @@ import java.util.List;
 /// @param stream the stream number; 0 if there are no changes
 /// @param shard the shard id; empty if there are no changes
 /// @param receipt acknowledges the batch later; empty if there are no changes
-/// @param isGap earlier changes may have been trimmed unread, because the group was inactive for
-///   longer than the retention
+/// @param isGap earlier changes may have been trimmed unread, after the retention or to free disk
+///   space
 public record TakenChanges(
         int stream, String shard, List<Change> changes, ByteString receipt, boolean isGap) {
     static final TakenChanges NONE = new TakenChanges(0, "", List.of(), ByteString.EMPTY, false);
