@@ -37,7 +37,10 @@ enum ExpectedError {
             "start a newer version|this version reads|its build is of level"
                     + "|its build supports only cluster level"
                     + "|ServerNotReadyException|Failed appendEntries.*it is CLOSED",
-            FaultKind.UPGRADE);
+            FaultKind.UPGRADE),
+
+    /// 0.2.0 can read a cache miss as an empty value. Later builds have no such stack frame.
+    CACHE_MISS("value of 0 bytes .*StorageService\\.items", FaultKind.UPGRADE);
 
     /// An operation in flight when the fault was healed may still fail this way.
     private static final long SETTLED_NANOS = 5_000_000_000L;
@@ -61,7 +64,7 @@ enum ExpectedError {
 
     private boolean is(LoggedError complaint, FaultRecord fault) {
         return kinds.contains(fault.kind())
-                && (this == OTHER_BUILD
+                && (fault.kind() == FaultKind.UPGRADE
                         || List.of(fault.target().split(", ")).contains(complaint.server()))
                 && complaint.seenNanos() >= fault.injectedNanos()
                 && (this == DAMAGED_TABLE
