@@ -14,6 +14,7 @@
 
   <!-- From the bottom of the picture in docs/ARCHITECTURE.md to its top. -->
   <modules>
+    <module>tools/compiler</module>
     <module>common/model</module>
     <module>proto</module>
     <module>common/certificates</module>
@@ -59,9 +60,9 @@
     <kvasir.failOnWarning>true</kvasir.failOnWarning>
     <!-- Annotation processing of main sources. Modules that use @RecordBuilder set it to "full". -->
     <kvasir.proc>none</kvasir.proc>
-    <!-- Test classes of one module that run at the same time, each in its own JVM. Modules with many in-process clusters,
-         which mostly wait for timeouts, raise the second number. -->
-    <kvasir.forks>2</kvasir.forks>
+    <!-- Test classes of one module that run at the same time, each in its own JVM. Modules that the rest of the build waits for
+         raise the first number. Those with many in-process clusters, which mostly wait for timeouts, raise the second. -->
+    <kvasir.forks>1</kvasir.forks>
     <kvasir.integrationForks>1</kvasir.integrationForks>
     <!-- Most of those JVMs end before the best compiler's code would pay: clusters take a third less CPU without it. -->
     <kvasir.testJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m</kvasir.testJvm>
@@ -256,6 +257,11 @@
         <configuration>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
+          <annotationProcessorPaths>
+            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+            <path><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-processor</artifactId><version>${record-builder.version}</version></path>
+          </annotationProcessorPaths>
         </configuration>
         <executions>
           <execution>
@@ -270,11 +276,6 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.*/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec -Xep:MissingSummary:OFF -Xep:UnusedVariable:WARN</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
-                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-                <path><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-processor</artifactId><version>${record-builder.version}</version></path>
-              </annotationProcessorPaths>
             </configuration>
           </execution>
           <execution>
@@ -282,6 +283,7 @@
             <configuration>
               <failOnWarning>${kvasir.failOnWarning}</failOnWarning>
               <release>25</release>
+              <proc>none</proc>
               <compilerArgs>
                 <arg>${kvasir.lint}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
@@ -289,10 +291,6 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.*/.* -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
-                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-              </annotationProcessorPaths>
             </configuration>
           </execution>
         </executions>
@@ -352,6 +350,23 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Every module but tools/compiler is compiled through it. -->
+      <id>shared-compiler-plugins</id>
+      <activation><file><missing>src/main/java/io/kvasir/compiler</missing></file></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration><compilerId>javac-with-shared-plugins</compilerId></configuration>
+            <dependencies>
+              <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-compiler</artifactId><version>${project.version}</version></dependency>
+            </dependencies>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- -Dtest=NAME runs a test of any tier. -->
       <id>chosen-tests</id>

@@ -9,6 +9,10 @@
   <artifactId>kvasir-chaos-tests</artifactId>
   <description>kvasir verify and kvasir demo: workload, faults and checkers against real clusters.</description>
 
+  <properties>
+    <kvasir.forks>2</kvasir.forks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cli</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-launcher</artifactId></dependency>

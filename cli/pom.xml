@@ -10,6 +10,7 @@
   <description>The kvasir command.</description>
 
   <properties>
+    <kvasir.forks>2</kvasir.forks>
     <kvasir.integrationForks>3</kvasir.integrationForks>
   </properties>
 

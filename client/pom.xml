@@ -10,6 +10,7 @@
   <description>The public Java client library.</description>
 
   <properties>
+    <kvasir.forks>2</kvasir.forks>
     <!-- Part of what a user program links against. -->
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

@@ -10,6 +10,7 @@
   <description>The runnable distribution, image, and the rules that hold across modules.</description>
 
   <properties>
+    <kvasir.forks>2</kvasir.forks>
     <kvasir.assembly>${project.build.directory}/kvasir</kvasir.assembly>
   </properties>
 

@@ -9,6 +9,10 @@
   <artifactId>kvasir-router</artifactId>
   <description>The router: the gRPC and DynamoDB APIs over the routing core.</description>
 
+  <properties>
+    <kvasir.forks>2</kvasir.forks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cache</artifactId></dependency>

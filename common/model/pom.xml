@@ -32,6 +32,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
+              <proc>full</proc>
               <!-- Beside the checkers of all modules: the benchmarks' harness. -->
               <annotationProcessorPaths combine.children="append">
                 <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
@@ -65,7 +66,7 @@
 
   <profiles>
     <profile>
-      <!-- The benchmarks: ./mvnw test -pl common/model -Pbench -DskipTests -->
+      <!-- The benchmarks: ./mvnw test -pl common/model -am -Pbench -DskipTests -->
       <id>bench</id>
       <properties>
         <bench>Benchmark</bench>

@@ -11,6 +11,7 @@
   <description>Partition map cache, target choice, scatter and gather, retry.</description>
 
   <properties>
+    <kvasir.forks>2</kvasir.forks>
     <!-- Part of what a user program links against. -->
     <maven.compiler.release>21</maven.compiler.release>
     <kvasir.proc>full</kvasir.proc>

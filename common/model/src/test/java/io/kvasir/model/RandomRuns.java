@@ -34,7 +34,7 @@ public final class RandomRuns {
             throw new AssertionError(
                     "failed with seed "
                             + seed
-                            + "; replay:\n  ./mvnw test -pl common/model -Dtest="
+                            + "; replay:\n  ./mvnw test -pl common/model -am -Dtest="
                             + test.getSimpleName()
                             + " -Dkvasir.seed="
                             + seed,

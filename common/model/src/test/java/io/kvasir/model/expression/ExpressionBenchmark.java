@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /// A benchmark of the time and allocation of parsing, binding and evaluation: `./mvnw test -pl
-/// common/model -Pbench -DskipTests`.
+/// common/model -am -Pbench -DskipTests`.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

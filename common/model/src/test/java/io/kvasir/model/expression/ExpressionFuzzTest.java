@@ -7,7 +7,7 @@ import java.util.random.RandomGeneratorFactory;
 
 /// A coverage-guided search for input that causes anything worse than a validation error. The build
 /// only replays the inputs in `ExpressionFuzzTestInputs`; `JAZZER_FUZZ=1 ./mvnw test -pl
-/// common/model -Dtest=ExpressionFuzzTest` searches for more.
+/// common/model -am -Dtest=ExpressionFuzzTest` searches for more.
 class ExpressionFuzzTest {
     @FuzzTest(maxDuration = "2m")
     void throwsOnlyValidationErrors(FuzzedDataProvider data) {

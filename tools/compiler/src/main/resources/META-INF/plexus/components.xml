@@ -1,0 +1,9 @@
+<component-set>
+  <components>
+    <component>
+      <role>org.codehaus.plexus.compiler.Compiler</role>
+      <role-hint>javac-with-shared-plugins</role-hint>
+      <implementation>io.kvasir.compiler.SharedPluginsCompiler</implementation>
+    </component>
+  </components>
+</component-set>
