@@ -64,6 +64,8 @@
          raise the first number. Those with many in-process clusters, which mostly wait for timeouts, raise the second. -->
     <kvasir.forks>1</kvasir.forks>
     <kvasir.integrationForks>1</kvasir.integrationForks>
+    <!-- A module reverses the order if its longest class would otherwise start last, and run alone. -->
+    <kvasir.integrationOrder>alphabetical</kvasir.integrationOrder>
     <!-- Most of those JVMs end before the best compiler's code would pay: clusters take a third less CPU without it. -->
     <kvasir.testJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m</kvasir.testJvm>
     <kvasir.testJvmRequired>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+EnableDynamicAgentLoading</kvasir.testJvmRequired>
@@ -382,12 +384,12 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <version>3.6.1</version>
-            <!-- Apart from the first two settings, the same as Surefire's. -->
+            <!-- Apart from the forks, the order and the classes, the same as Surefire's. -->
             <configuration>
               <forkCount>${kvasir.integrationForks}</forkCount>
               <classesDirectory>${project.build.outputDirectory}</classesDirectory>
               <excludedGroups>${kvasir.excludedTags}</excludedGroups>
-              <runOrder>alphabetical</runOrder>
+              <runOrder>${kvasir.integrationOrder}</runOrder>
               <argLine>${kvasir.testJvmRequired} ${kvasir.testJvm}</argLine>
               <trimStackTrace>false</trimStackTrace>
               <redirectTestOutputToFile>true</redirectTestOutputToFile>

@@ -12,6 +12,7 @@
   <properties>
     <kvasir.forks>2</kvasir.forks>
     <kvasir.integrationForks>3</kvasir.integrationForks>
+    <kvasir.integrationOrder>reversealphabetical</kvasir.integrationOrder>
   </properties>
 
   <dependencies>

@@ -11,7 +11,8 @@
   <description>The port of the replicated log, carried out by Ratis.</description>
 
   <properties>
-    <kvasir.integrationForks>3</kvasir.integrationForks>
+    <kvasir.integrationForks>5</kvasir.integrationForks>
+    <kvasir.integrationOrder>reversealphabetical</kvasir.integrationOrder>
     <!-- These tests run Raft servers without the runtime module's CarrierWatchdog, so they get spare carriers instead. -->
     <kvasir.testJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djdk.virtualThreadScheduler.parallelism=8</kvasir.testJvm>
     <kvasir.proc>full</kvasir.proc>
