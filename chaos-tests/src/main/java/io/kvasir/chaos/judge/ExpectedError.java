@@ -39,7 +39,7 @@ enum ExpectedError {
                     + "|ServerNotReadyException|Failed appendEntries.*it is CLOSED",
             FaultKind.UPGRADE),
 
-    /// 0.2.0 can read a cache miss as an empty value. Later builds have no such stack frame.
+    /// 0.2.0 can read a cache miss as an empty value. From 0.3.0 on, no build has this frame.
     CACHE_MISS("value of 0 bytes .*StorageService\\.items", FaultKind.UPGRADE);
 
     /// An operation in flight when the fault was healed may still fail this way.

@@ -116,7 +116,7 @@ final class Memberships {
                 });
     }
 
-    /// Empty for a sole member, whose address may have changed because nobody needed it.
+    /// Empty for a sole member: it may have changed its address, which no peer depended on.
     private static Optional<Member> present(ReplicaStatus status, ReplicaId replica) {
         return status.members().stream()
                 .filter(member -> member.replica().equals(replica) && status.members().size() > 1)
