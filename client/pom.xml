@@ -10,7 +10,6 @@
   <description>The public Java client library.</description>
 
   <properties>
-    <kvasir.forks>2</kvasir.forks>
     <!-- Part of what a user program links against. -->
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
@@ -31,7 +30,7 @@
       <dependencies>
         <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-testkit</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-certificates</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-router</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-runtime</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>
