@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kvasir-sdk-tests</artifactId>
-  <description>Tests only: unmodified AWS SDKs against a whole cluster.</description>
+  <description>Tests only: the Java client and unmodified AWS SDKs against the servers.</description>
 
   <properties>
     <kvasir.integrationForks>3</kvasir.integrationForks>
@@ -19,6 +19,11 @@
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-certificates</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-examples</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <!-- Only for the order: these tests then run beside `deploy`, which is built last and mostly on one core. -->
+      <groupId>io.kvasir</groupId><artifactId>kvasir-chaos-tests</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>dynamodb</artifactId><version>${awssdk.version}</version><scope>test</scope>
       <exclusions>
