@@ -337,7 +337,6 @@
               <version>${google-java-format.version}</version>
               <style>AOSP</style>
             </googleJavaFormat>
-            <removeUnusedImports/>
           </java>
         </configuration>
         <executions>

@@ -22,6 +22,7 @@ import io.kvasir.replication.internals.PrivateMember;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.TestFactory;
 /// Tests of the dependency rules in docs/ARCHITECTURE.md that the compiler does not enforce.
 class ArchitectureTest {
     private static final String BASE = "io.kvasir.";
+    private static final Pattern GENERATED = Pattern.compile(".*/kvasir/proto/(internal/)?v1/.*");
 
     /// Packages without side effects: no clock, randomness, threads or I/O. Planned packages are
     /// listed too, so that the rule applies as soon as they exist.
@@ -139,11 +141,12 @@ class ArchitectureTest {
 
     @BeforeAll
     static void importClasses() {
-        // The rules need only the names of library classes, and resolving those classes is slow.
+        // The rules need only the names of library and generated classes, which are slow to read.
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         all =
                 new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .withImportOption(location -> !location.matches(GENERATED))
                         .importPackages("io.kvasir");
     }
 
