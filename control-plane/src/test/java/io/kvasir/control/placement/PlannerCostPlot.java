@@ -17,10 +17,10 @@ final class PlannerCostPlot {
     private static final int TOP = 80;
     private static final String[] COLOURS = {"#2f6fdb", "#c2571a", "#1f8a5b"};
 
-    private final SequencedMap<String, SortedMap<Integer, PlannerScaleTest.Cost>> lines =
+    private final SequencedMap<String, SortedMap<Integer, PlannerScaleIT.Cost>> lines =
             new LinkedHashMap<>();
 
-    void add(String situation, int nodes, PlannerScaleTest.Cost cost) {
+    void add(String situation, int nodes, PlannerScaleIT.Cost cost) {
         lines.computeIfAbsent(situation, _ -> new TreeMap<>()).put(nodes, cost);
     }
 
@@ -46,7 +46,7 @@ final class PlannerCostPlot {
     }
 
     private interface Figure {
-        double of(PlannerScaleTest.Cost cost);
+        double of(PlannerScaleIT.Cost cost);
     }
 
     private void panel(
@@ -85,7 +85,7 @@ final class PlannerCostPlot {
             double high,
             int number,
             String name,
-            SortedMap<Integer, PlannerScaleTest.Cost> points,
+            SortedMap<Integer, PlannerScaleIT.Cost> points,
             Figure figure) {
         StringBuilder path = new StringBuilder();
         points.forEach((nodes, cost) -> {

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class GlobalIndexSimulationTest {
+class GlobalIndexSimulationIT {
     @Test
     void indexMatchesTableAfterFaults() {
         Seeds.each(5, seed -> assertThat(new GlobalIndexRun(seed).run().failures()).isEmpty());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 
-class BackupSimulationTest {
+class BackupSimulationIT {
     @Test
     void restoresEqualTheHistoryUnderFaults() {
         Seeds.each(3, seed -> assertThat(new BackupRun(seed).run().failures()).isEmpty());

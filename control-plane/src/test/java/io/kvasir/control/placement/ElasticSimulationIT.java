@@ -51,9 +51,9 @@ import org.junit.jupiter.api.Test;
 
 /// A simulation that runs the planner on an obedient cluster until it converges. Scale it up with
 /// `-Dkvasir.simulation.nodes=200` and `-Dkvasir.simulation.partitions=4000`, which takes minutes,
-/// and vary it with `-Dkvasir.simulation.seed`. `PlannerScaleTest` covers planning cost in the
+/// and vary it with `-Dkvasir.simulation.seed`. `PlannerScaleIT` covers planning cost in the
 /// largest clusters.
-class ElasticSimulationTest {
+class ElasticSimulationIT {
     private static final int NODES = Integer.getInteger("kvasir.simulation.nodes", 100);
 
     /// Two nodes can exchange load only through partitions that both hold.

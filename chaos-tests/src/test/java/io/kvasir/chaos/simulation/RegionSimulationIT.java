@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class RegionSimulationTest {
+class RegionSimulationIT {
     @Test
     void regionsConvergeOnTheHighestAcknowledgedWrites() {
         Seeds.each(4, seed -> assertThat(new RegionRun(seed).run().failures()).isEmpty());
