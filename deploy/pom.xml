@@ -89,7 +89,7 @@
             <phase>package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
-              <target xmlns:unless="ant:unless">
+              <target>
                 <loadfile property="server.jars" srcFile="${maven.multiModuleProjectDirectory}/cli/target/libraries.txt"/>
                 <move todir="${kvasir.assembly}/lib">
                   <fileset dir="${kvasir.assembly}/tools" includes="kvasir-cli-*.jar,${server.jars}"/>
@@ -113,14 +113,8 @@
                 <chmod perm="a+r"><fileset dir="${kvasir.assembly}"/></chmod>
                 <chmod perm="a+rx" type="dir"><dirset dir="${kvasir.assembly}"/></chmod>
                 <chmod file="${kvasir.assembly}/kvasir" perm="755"/>
-                <delete><fileset dir="${kvasir.assembly}" includes="kvasir.aot*"/></delete>
-                <!-- The AOT cache created here halves the CPU time of a start. It is optional,
-                     so the build continues if the training run fails or is skipped (-Dkvasir.rehearsal.skip). -->
-                <exec unless:set="kvasir.rehearsal.skip" executable="${kvasir.assembly}/kvasir" failonerror="false" failifexecutionfails="false"
-                      timeout="300000" output="${project.build.directory}/rehearsal.log">
-                  <env key="JAVA_HOME" value="${java.home}"/>
-                  <arg value="rehearse"/>
-                </exec>
+                <!-- The AOT cache fits only the jars that it was trained with. ./kvasir trains a new one. -->
+                <delete><fileset dir="${project.build.directory}" includes="kvasir/kvasir.aot*,rehearsal.log"/></delete>
                 <!-- ./kvasir rebuilds if a source is newer than this file, because a build may miss changes made while it runs. -->
                 <touch file="${kvasir.assembly}/.built" datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/>
               </target>

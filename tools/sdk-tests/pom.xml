@@ -20,11 +20,6 @@
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-certificates</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-examples</artifactId><scope>test</scope></dependency>
     <dependency>
-      <!-- Only for the order: these tests then run beside `deploy`, which is built last and mostly on one core. -->
-      <groupId>io.kvasir</groupId><artifactId>kvasir-chaos-tests</artifactId><scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>dynamodb</artifactId><version>${awssdk.version}</version><scope>test</scope>
       <exclusions>
         <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>

@@ -35,6 +35,9 @@ class ScriptIT {
                     "cat",
                     "uname",
                     "mkdir",
+                    "mv",
+                    "wc",
+                    "cksum",
                     "git",
                     "curl",
                     "unzip");
@@ -82,15 +85,44 @@ class ScriptIT {
     void aDistributionNeedsOnlyAJre() throws Exception {
         Path distribution = directory.resolve("distribution");
         Files.createDirectories(distribution.resolve("lib"));
-        for (String file : List.of("kvasir", ".mvn/find-jdk.sh")) {
-            Files.createDirectories(distribution.resolve(file).getParent());
-            Files.copy(Repository.ROOT.resolve(file), distribution.resolve(file));
-        }
+        copyCommand(distribution);
 
         Result result = run(distribution.resolve("kvasir"), "node");
 
         assertThat(result.status).isNotZero();
         assertThat(result.output).contains("needs Java 25, a JDK or a JRE", "no java on the PATH");
+    }
+
+    @Test
+    void aCloneTrainsItsStartupCacheOnceEvenIfThatFails() throws Exception {
+        Path clone = directory.resolve("clone");
+        copyCommand(clone);
+        Path assembly = clone.resolve("deploy/target/kvasir");
+        writeScript(assembly.resolve("kvasir"), "echo $1 >>$0.calls; exit 1");
+        Files.createFile(assembly.resolve(".built"));
+        Files.createFile(Files.createDirectory(assembly.resolve("lib")).resolve("a.jar"));
+        Path jdk = directory.resolve("jvm/jdk-25");
+        writeScript(jdk.resolve("bin/javac"), "");
+        writeScript(jdk.resolve("bin/java"), "echo started");
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25\"\n");
+
+        assertThat(run(clone.resolve("kvasir"), "verify"))
+                .isEqualTo(new Result(0, "Training the startup cache…\nstarted\n"));
+        assertThat(run(clone.resolve("kvasir"), "verify")).isEqualTo(new Result(0, "started\n"));
+        assertThat(assembly.resolve("kvasir.calls")).hasContent("rehearse");
+    }
+
+    private static void copyCommand(Path home) throws IOException {
+        for (String file : List.of("kvasir", ".mvn/find-jdk.sh")) {
+            Files.createDirectories(home.resolve(file).getParent());
+            Files.copy(Repository.ROOT.resolve(file), home.resolve(file));
+        }
+    }
+
+    private static void writeScript(Path file, String commands) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + commands + "\n");
+        assertThat(file.toFile().setExecutable(true)).isTrue();
     }
 
     @Test
@@ -176,10 +208,7 @@ class ScriptIT {
 
     private Path fakeJdk17() throws IOException {
         Path jdk = directory.resolve("jvm/jdk-17");
-        Path javac = jdk.resolve("bin/javac");
-        Files.createDirectories(javac.getParent());
-        Files.writeString(javac, "#!/bin/sh\necho javac 17.0.15\n");
-        assertThat(javac.toFile().setExecutable(true)).isTrue();
+        writeScript(jdk.resolve("bin/javac"), "echo javac 17.0.15");
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
         return jdk;
     }
