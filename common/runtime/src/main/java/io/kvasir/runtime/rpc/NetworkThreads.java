@@ -137,9 +137,12 @@ public final class NetworkThreads implements AutoCloseable {
         return Math.min(each.size(), CONNECTIONS_MAX);
     }
 
-    /// The index of the calling thread's connection in each channel.
+    /// The index of the calling thread's connection in each channel. Other threads are spread over
+    /// all connections, or one network thread would carry all background work besides its clients.
     public int connection() {
-        return Math.max(0, calling()) % connections();
+        int calling = calling();
+        long number = calling < 0 ? Thread.currentThread().threadId() : calling;
+        return Math.floorMod(number, connections());
     }
 
     /// The index of the calling thread; -1 if it is not a network thread.

@@ -13,7 +13,9 @@ import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,6 +56,18 @@ class NetworkThreadsTest {
                 assertThat(channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS)).isTrue();
                 server.shutdownNow().awaitTermination();
             }
+        }
+    }
+
+    @Test
+    void spreadsOtherThreadsOverAllConnections() throws Exception {
+        try (NetworkThreads network = NetworkThreads.start()) {
+            Set<Integer> used = ConcurrentHashMap.newKeySet();
+            for (int i = 0; i < 200; i++) {
+                Thread.startVirtualThread(() -> used.add(network.connection())).join();
+            }
+
+            assertThat(used).hasSize(network.connections());
         }
     }
 
