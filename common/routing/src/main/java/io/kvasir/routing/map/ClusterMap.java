@@ -179,6 +179,11 @@ public final class ClusterMap {
     ///
     /// @throws InvalidArgumentException if the update leaves a gap
     public ClusterMap updated(MapUpdate update) {
+        return updated(update, this);
+    }
+
+    /// @param earlier a full update drops only the corrections that this map had too
+    ClusterMap updated(MapUpdate update, ClusterMap earlier) {
         ClusterMap base = update.getFull() ? EMPTY : this;
         LinkedHashMap<TableName, Table> newTables = new LinkedHashMap<>(base.tables);
         update.getRemovedTablesList().forEach(name -> newTables.remove(new TableName(name)));
@@ -195,17 +200,17 @@ public final class ClusterMap {
         List<Partition> changed =
                 update.getPartitionsList().stream().map(ClusterCodec::fromWire).toList();
         @Nullable PartitionMap newPublished = replaced(base.published, changed);
-        @Nullable PartitionMap tiled =
-                update.getFull()
-                        ? newPublished
-                        : replaced(
-                                partitions,
-                                changed.stream().filter(each -> !isAhead(each)).toList());
+        List<Partition> accepted =
+                changed.stream()
+                        .filter(each ->
+                                !isAhead(each) || (update.getFull() && earlier.isAhead(each)))
+                        .toList();
+        boolean replacesAll = update.getFull() && accepted.size() == changed.size();
         return new ClusterMap(
                 update.getCluster(),
                 update.getVersion(),
                 newTables,
-                tiled,
+                replacesAll ? newPublished : replaced(partitions, accepted),
                 newPublished,
                 newNodes,
                 update.getAvoidedNodesList().stream().map(NodeId::new).collect(Collectors.toSet()));

@@ -25,6 +25,10 @@ public final class MapCache {
             new CopyOnWriteArrayList<>();
     private volatile ClusterMap map = ClusterMap.EMPTY;
 
+    /// A correction outlasts one full map, which may come before the control plane has learned of
+    /// the change. It outlasts no more, because the nodes that made it may be lost.
+    private ClusterMap afterLastFull = ClusterMap.EMPTY;
+
     public MapCache(RoutingEvents events) {
         this.events = events;
     }
@@ -75,7 +79,9 @@ public final class MapCache {
         ClusterMap before = map;
         boolean changed =
                 change(present -> {
-                    ClusterMap updated = present.updated(update);
+                    boolean setBack = update.getVersion() < present.version();
+                    ClusterMap updated = present.updated(update, setBack ? present : afterLastFull);
+                    afterLastFull = update.getFull() ? updated : afterLastFull;
                     return updated.isSame(present) ? present : updated;
                 });
         if (changed) {

@@ -2,6 +2,7 @@ package io.kvasir.routing.map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
@@ -12,10 +13,16 @@ import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.routing.events.RoutingEvents;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MapCacheTest {
     private static final PartitionId PARTITION = new PartitionId(1);
+
+    private static final Bytes M = Bytes.utf8("m");
+    private static final Partition WHOLE = partition(1, 1, KeyRange.ALL);
+    private static final Partition LEFT = partition(1, 2, new KeyRange(Bytes.EMPTY, M));
+    private static final Partition RIGHT = partition(2, 1, new KeyRange(M, null));
 
     private final MapCache cache = new MapCache(RoutingEvents.NONE);
 
@@ -33,6 +40,57 @@ class MapCacheTest {
         cache.learnLeader(PARTITION, new NodeId("n1"));
         cache.update(map(3, "n1"));
         assertThat(cache.leader(PARTITION)).contains(new NodeId("n1"));
+    }
+
+    /// The periodic full map may come before the control plane has learned of a split.
+    @Test
+    void aCorrectionOutlastsOneFullMap() {
+        cache.update(full(7, WHOLE));
+        cache.correct(List.of(LEFT, RIGHT));
+
+        cache.update(full(7, WHOLE));
+        assertThat(cache.map().partitions()).containsExactly(LEFT, RIGHT);
+        assertThat(cache.map().published(PARTITION)).contains(WHOLE);
+
+        cache.update(full(7, WHOLE));
+        assertThat(cache.map().partitions()).as("never confirmed").containsExactly(WHOLE);
+    }
+
+    @Test
+    void eachCorrectionHasItsOwnTimeToBeConfirmed() {
+        cache.update(full(7, LEFT, RIGHT));
+        Partition laterLeft = partition(1, 3, LEFT.range());
+        Partition laterRight = partition(2, 2, RIGHT.range());
+        cache.correct(List.of(laterLeft));
+        cache.update(full(7, LEFT, RIGHT));
+        cache.correct(List.of(laterRight));
+
+        cache.update(full(8, LEFT, RIGHT));
+
+        assertThat(cache.map().partitions()).containsExactly(LEFT, laterRight);
+    }
+
+    @Test
+    void aMapThatWasRolledBackReplacesEverything() {
+        cache.update(full(7, WHOLE));
+        cache.correct(List.of(LEFT, RIGHT));
+
+        cache.update(full(6, WHOLE));
+
+        assertThat(cache.map().partitions()).containsExactly(WHOLE);
+    }
+
+    private static Partition partition(long id, long epoch, KeyRange range) {
+        return new Partition(
+                new PartitionId(id), new Epoch(epoch), range, List.of(), Optional.empty());
+    }
+
+    private static MapUpdate full(long version, Partition... partitions) {
+        return MapUpdate.newBuilder()
+                .setVersion(version)
+                .setFull(true)
+                .addAllPartitions(Stream.of(partitions).map(ClusterCodec::toWire).toList())
+                .build();
     }
 
     private static MapUpdate map(long version, String leader) {
