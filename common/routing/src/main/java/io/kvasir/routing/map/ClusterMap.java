@@ -182,7 +182,7 @@ public final class ClusterMap {
         return updated(update, this);
     }
 
-    /// @param earlier a full update drops only the corrections that this map had too
+    /// @param earlier a full update drops only the corrections that `earlier` already had
     ClusterMap updated(MapUpdate update, ClusterMap earlier) {
         ClusterMap base = update.getFull() ? EMPTY : this;
         LinkedHashMap<TableName, Table> newTables = new LinkedHashMap<>(base.tables);
