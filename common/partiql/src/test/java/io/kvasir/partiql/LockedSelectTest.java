@@ -16,8 +16,10 @@ import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
+import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.testkit.cluster.FakeCluster;
 import io.kvasir.testkit.cluster.FakeNode;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -28,10 +30,15 @@ import org.junit.jupiter.api.Timeout;
 /// Tests of strong SELECTs of three items, each locked by a different committed transaction.
 @Timeout(120)
 class LockedSelectTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    /// A key is throttled only once, so a slow read must not be sent again.
+    private static final RoutingConfig CONFIG =
+            RoutingConfig.of(List.of()).withTimeouts(new AttemptTimeouts(MINUTE, MINUTE, MINUTE));
+
     private final FakeCluster cluster = new FakeCluster(1);
     private final FakeNode node = cluster.node(1);
-    private final RoutingCore core =
-            RoutingCore.start(RoutingConfig.of(List.of()), RoutingEvents.NONE);
+    private final RoutingCore core = RoutingCore.start(CONFIG, RoutingEvents.NONE);
     private final Caller caller = Caller.anonymous("test", Deadline.after(1, TimeUnit.MINUTES));
 
     @BeforeEach

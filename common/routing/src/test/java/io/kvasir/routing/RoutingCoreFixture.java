@@ -20,11 +20,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// A routing core for tests. It has no control plane, and its map is set directly.
-final class RoutingCoreFixture {
+public final class RoutingCoreFixture {
     /// Tests count the requests that nodes receive, so a slow read must not be sent again.
     private static final Duration READ_ATTEMPT_TIMEOUT = Duration.ofMinutes(1);
 
-    static final RoutingConfig CONFIG =
+    public static final RoutingConfig CONFIG =
             new RoutingConfig(
                     List.of(),
                     Optional.empty(),

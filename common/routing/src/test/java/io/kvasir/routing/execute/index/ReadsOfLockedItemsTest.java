@@ -16,6 +16,7 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.RoutingCoreFixture;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.call.Attempt;
@@ -24,7 +25,6 @@ import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.node.Network;
 import io.kvasir.routing.node.StorageNodes;
 import io.kvasir.testkit.cluster.FakeCluster;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -58,7 +58,7 @@ class ReadsOfLockedItemsTest {
         MapCache cache = new MapCache(RoutingEvents.NONE);
         cache.update(cluster.update(1));
         nodes = new StorageNodes(new Channels(timer), System::nanoTime);
-        RoutingConfig config = RoutingConfig.of(List.of());
+        RoutingConfig config = RoutingCoreFixture.CONFIG;
         execution =
                 new Execution(
                         cache,

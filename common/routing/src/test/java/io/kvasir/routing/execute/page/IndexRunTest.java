@@ -20,16 +20,14 @@ import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.ItemKeys;
 import io.kvasir.model.table.LocalIndexKeys;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.routing.RoutingCoreFixture;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.execute.Execution;
-import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.node.Network;
 import io.kvasir.routing.node.StorageNodes;
 import io.kvasir.routing.request.ReadOptions;
-import io.kvasir.routing.retry.Backoff;
 import io.kvasir.testkit.cluster.FakeCluster;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -81,8 +79,8 @@ class IndexRunTest {
                     cache,
                     nodes,
                     "",
-                    new Backoff(Duration.ofMillis(5), Duration.ofMillis(50)),
-                    AttemptTimeouts.DEFAULT,
+                    RoutingCoreFixture.CONFIG.backoff(),
+                    RoutingCoreFixture.CONFIG.timeouts(),
                     timer,
                     RoutingEvents.NONE,
                     System::nanoTime,
