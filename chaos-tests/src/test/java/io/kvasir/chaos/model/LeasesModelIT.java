@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A TLC check of the TLA+ model of leader leases. The model must fail without each rule.
+@Tag("soak")
 final class LeasesModelIT {
     private static final String RULES =
             "PromiseTicks = 2  VoteWaits = TRUE  RestartPromises = TRUE  OrdersReleases = TRUE"
@@ -29,7 +30,6 @@ final class LeasesModelIT {
         assertThat(check(RULES.replace("PromiseTicks = 2", "PromiseTicks = 1"))).contains(VIOLATED);
     }
 
-    @Tag("soak")
     @ParameterizedTest
     @ValueSource(strings = {"VoteWaits", "RestartPromises", "OrdersReleases", "VoidsGrants"})
     void needsEachRule(String rule) throws Exception {

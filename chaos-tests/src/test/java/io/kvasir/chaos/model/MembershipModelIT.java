@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A TLC check of the TLA+ model of the voting rules. The model must fail without each rule.
+@Tag("soak")
 final class MembershipModelIT {
     /// A group that shrinks, with or without its first leader, and grows again.
     private static final String THREE_SERVERS =

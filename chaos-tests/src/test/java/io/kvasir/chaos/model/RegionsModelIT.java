@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// A TLC check of the TLA+ model of a global table's membership. The model must fail without each
 /// safeguard.
+@Tag("soak")
 final class RegionsModelIT {
     enum Scenario {
         TWO_LEAVE("a, b", "a, b", "put", "", "a, b", "", ""),
@@ -39,21 +40,8 @@ final class RegionsModelIT {
     @TempDir Path directory;
 
     @ParameterizedTest
-    @EnumSource(names = {"TWO_LEAVE", "SOURCE_LEAVES", "EXPIRY_DURING_REMOVAL"})
+    @EnumSource
     void keepsTheInvariants(Scenario scenario) throws Exception {
-        assertThat(check(scenario, "")).contains(Tlc.NO_ERROR);
-    }
-
-    @Tag("soak")
-    @ParameterizedTest
-    @EnumSource(
-            names = {
-                "THREE_LEAVE",
-                "ONLY_SOURCE_IS_FORCED",
-                "UNKNOWN_JOINER",
-                "JOIN_LEAVE_AND_FORCE"
-            })
-    void keepsTheInvariantsInLargerModels(Scenario scenario) throws Exception {
         assertThat(check(scenario, "")).contains(Tlc.NO_ERROR);
     }
 
