@@ -20,12 +20,11 @@ final class MachineFaults {
     private static final long LASTS_MILLIS_MAX = 10_000;
 
     /// Short enough that the file system need not write back its own metadata meanwhile.
-    private static final long OUTAGE_NANOS_MAX = 2_000_000_000L;
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(2);
 
-    private static final long OUTAGE_PAUSE_MILLIS = 20;
+    private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration WRITE_BACK_MAX = Duration.ofSeconds(2);
-    private static final long SERVICE_NANOS_MAX = 60_000_000_000L;
-    private static final long SERVICE_PAUSE_MILLIS = 200;
+    private static final Duration RESUME_POLL = Duration.ofMillis(200);
     private static final Duration FULL_RUNS = Duration.ofSeconds(3);
     private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(60);
     private static final String DISK_PRESSURE = "kvasir_disk_pressure";
@@ -137,7 +136,7 @@ final class MachineFaults {
                     node.awaitReplicas(RESUME_TIMEOUT);
                     if (!Polling.until(
                             () -> node.metric(DISK_PRESSURE) < REJECTING,
-                            Duration.ofMillis(SERVICE_PAUSE_MILLIS),
+                            RESUME_POLL,
                             RESUME_TIMEOUT)) {
                         throw new IllegalStateException(node.name() + " still rejects writes");
                     }
@@ -238,7 +237,10 @@ final class MachineFaults {
                     }
                     nodes.forEach(ServerProcess::excuse);
                     String revived = ProcessFaults.started(nodes);
-                    awaitService(nodes);
+                    Polling.until(
+                            () -> nodes.stream().allMatch(node -> node.notReady().isEmpty()),
+                            RESUME_POLL,
+                            RESUME_TIMEOUT);
                     return Fault.details(
                             "%d nodes exited by themselves, %d files were not written"
                                     .formatted(ended, lost),
@@ -251,21 +253,9 @@ final class MachineFaults {
     }
 
     /// @return the number of nodes that exited within a short wait; not all have to
-    private static long awaitEnd(List<ServerProcess> nodes) throws InterruptedException {
-        long start = System.nanoTime();
-        while (nodes.stream().anyMatch(ServerProcess::isRunning)
-                && System.nanoTime() - start < OUTAGE_NANOS_MAX) {
-            Thread.sleep(OUTAGE_PAUSE_MILLIS);
-        }
+    private static long awaitEnd(List<ServerProcess> nodes) {
+        Polling.until(() -> nodes.stream().noneMatch(ServerProcess::isRunning), POLL, OUTAGE_MAX);
         return nodes.stream().filter(node -> !node.isRunning()).count();
-    }
-
-    private static void awaitService(List<ServerProcess> nodes) throws InterruptedException {
-        long start = System.nanoTime();
-        while (nodes.stream().anyMatch(node -> node.notReady().isPresent())
-                && System.nanoTime() - start < SERVICE_NANOS_MAX) {
-            Thread.sleep(SERVICE_PAUSE_MILLIS);
-        }
     }
 
     private static void cutPower(LoopDisks disks, List<ServerProcess> nodes) throws IOException {
