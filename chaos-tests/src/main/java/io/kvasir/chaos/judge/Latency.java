@@ -28,6 +28,7 @@ public final class Latency {
     private static final int SLOW_FAILURES_MAX = 1;
 
     private static final long STALL_MS_MAX = 3_000;
+    private static final long SLOW_STALL_MS_MAX = 10_000;
 
     /// A server's first requests are slow for the same reason as its start: it loads code on a
     /// shared machine. Where that is slow, a stall may last this part of the whole rolling restart.
@@ -101,7 +102,7 @@ public final class Latency {
             long lastedMs =
                     (fault.healedNanos() - fault.injectedNanos()) / NANOS_PER_MS
                             - FaultDriver.MEASURED.toMillis();
-            long stallMs = Math.max(STALL_MS_MAX, lastedMs / STALL_PART);
+            long stallMs = Math.clamp(lastedMs / STALL_PART, STALL_MS_MAX, SLOW_STALL_MS_MAX);
             if (sample.failures() > 0 || sample.longestMs() > stallMs) {
                 return Optional.of("none may fail or take over " + stallMs + " ms");
             }

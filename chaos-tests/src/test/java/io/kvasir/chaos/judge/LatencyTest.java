@@ -122,6 +122,18 @@ class LatencyTest {
     }
 
     @Test
+    void noRestartMayStallForOverTenSeconds() {
+        var paced =
+                new FaultRecord(
+                        FaultKind.TIMED_RESTART, "all", 35 * S, 800 * S, "", Optional.empty());
+        take("c", 105, 106, 10_100);
+        assertThat(Latency.check(probes, List.of(paced)))
+                .isInstanceOfSatisfying(
+                        Verdict.Violated.class,
+                        violated -> assertThat(violated.reason()).endsWith("over 10000 ms"));
+    }
+
+    @Test
     void doesNotPassWithoutEnoughProbes() {
         List<Probe> all = List.copyOf(probes);
         for (FaultKind kind : List.of(FaultKind.TIMED_STUTTER, FaultKind.TIMED_RESTART)) {
