@@ -168,46 +168,26 @@ public final class PartitionCalls {
     /// Sends to the leader of a table partition, which waits until an index reflects its data.
     public CompletableFuture<Attempt<PassFeedResponse>> passFeed(
             Partition partition, PassFeedRequest request, Deadline deadline, int failures) {
-        return call(
-                partition,
-                replicas.leader(partition, failures),
-                new Outgoing<>(
-                        unary(StorageGrpc.getPassFeedMethod()),
-                        request,
-                        false,
-                        true,
-                        PassFeedResponse::getError),
-                deadline);
+        var sent = leaderRead(StorageGrpc.getPassFeedMethod(), request, PassFeedResponse::getError);
+        return call(partition, replicas.leader(partition, failures), sent, deadline);
     }
 
     /// Sends to the leader, which knows all shards that overlap its partition.
     public CompletableFuture<Attempt<ListShardsResponse>> shards(
             Partition partition, ListShardsRequest request, Deadline deadline, int failures) {
-        return call(
-                partition,
-                replicas.leader(partition, failures),
-                new Outgoing<>(
-                        unary(StorageGrpc.getListShardsMethod()),
-                        request,
-                        false,
-                        true,
-                        ListShardsResponse::getError),
-                deadline);
+        var sent =
+                leaderRead(
+                        StorageGrpc.getListShardsMethod(), request, ListShardsResponse::getError);
+        return call(partition, replicas.leader(partition, failures), sent, deadline);
     }
 
     /// Sends to the leader, which records changes for caches.
     public CompletableFuture<Attempt<ChangedKeysResponse>> changedKeys(
             Partition partition, ChangedKeysRequest request, Deadline deadline, int failures) {
-        return call(
-                partition,
-                replicas.leader(partition, failures),
-                new Outgoing<>(
-                        unary(StorageGrpc.getListChangedMethod()),
-                        request,
-                        false,
-                        true,
-                        ChangedKeysResponse::getError),
-                deadline);
+        var sent =
+                leaderRead(
+                        StorageGrpc.getListChangedMethod(), request, ChangedKeysResponse::getError);
+        return call(partition, replicas.leader(partition, failures), sent, deadline);
     }
 
     /// Sends to any replica, like an eventual read. Changes that it lacks come in a later read.
@@ -408,6 +388,11 @@ public final class PartitionCalls {
             boolean write,
             boolean toLeader,
             Function<R, StorageError> error) {}
+
+    private static <Q, R> Outgoing<Q, R> leaderRead(
+            MethodDescriptor<Q, R> method, Q request, Function<R, StorageError> error) {
+        return new Outgoing<>(unary(method), request, false, true, error);
+    }
 
     /// Sends the request in a call of its own.
     private static <Q, R> Transport<Q, R> unary(MethodDescriptor<Q, R> method) {
