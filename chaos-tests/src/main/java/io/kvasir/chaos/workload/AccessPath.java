@@ -10,10 +10,14 @@ public interface AccessPath extends AutoCloseable {
     String name();
 
     /// Whether this path supports the action: a write, or a read with its consistency.
-    boolean takes(Action action);
+    default boolean takes(Action action) {
+        return true;
+    }
 
     /// Whether a write may carry a client request token.
-    boolean takesTokens();
+    default boolean takesTokens() {
+        return true;
+    }
 
     /// Blocks until the operation completes or times out.
     ///

@@ -47,16 +47,6 @@ public final class DirectPath implements AccessPath {
     }
 
     @Override
-    public boolean takes(Action action) {
-        return true;
-    }
-
-    @Override
-    public boolean takesTokens() {
-        return true;
-    }
-
-    @Override
     public Result perform(
             ItemPlace place, Action action, ClientSession session, Optional<String> token) {
         WriteOptions options = WriteOptions.DEFAULT.withClientRequestToken(token.orElse(""));

@@ -42,16 +42,6 @@ public final class RouterPath implements AccessPath {
     }
 
     @Override
-    public boolean takes(Action action) {
-        return true;
-    }
-
-    @Override
-    public boolean takesTokens() {
-        return true;
-    }
-
-    @Override
     public Result perform(
             ItemPlace place, Action action, ClientSession session, Optional<String> token) {
         try {
