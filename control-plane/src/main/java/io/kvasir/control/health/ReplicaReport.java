@@ -40,6 +40,8 @@ public record ReplicaReport(
         Optional<Map<Integer, TableSize>> sizes,
         long changeBytes,
         int openShards) {
+    private static final long UNAPPLIED_MAX = 256;
+
     public ReplicaReport {
         rules = List.copyOf(rules);
         members = List.copyOf(members);
@@ -50,6 +52,11 @@ public record ReplicaReport(
     /// The disk space that the replica uses, and that a new replica would need.
     public long diskBytes() {
         return storedBytes + changeBytes;
+    }
+
+    /// Whether much of its log is still to be applied, as after a crash.
+    public boolean isReplaying() {
+        return commitIndex - appliedIndex > UNAPPLIED_MAX;
     }
 
     public boolean isLeader() {

@@ -189,7 +189,7 @@ final class NodeReports {
                 .forEach(node -> wire.addStrainedNodes(node.value()));
         Set<NodeId> named = new TreeSet<>();
         for (Assignment assignment : assignments) {
-            wire.addAssignments(toWire(assignment, snapshot.wantedLeader(assignment.partition())));
+            wire.addAssignments(toWire(assignment, snapshot.readyLeader(assignment.partition())));
             assignment.partition().replicas().forEach(replica -> named.add(replica.node()));
             assignment
                     .merge()

@@ -60,6 +60,16 @@ public record ClusterSnapshot(
                 .filter(node -> health(node) != NodeHealth.DEAD);
     }
 
+    /// The wanted leader, once it has replayed its log: until then it would serve nothing. The
+    /// current leader cannot tell, because it knows only which entries its followers have stored.
+    public Optional<NodeId> readyLeader(PartitionEntry entry) {
+        return wantedLeader(entry)
+                .filter(node ->
+                        observed.replica(node, entry.id())
+                                .filter(ReplicaReport::isReplaying)
+                                .isEmpty());
+    }
+
     /// When the node's maintenance ends; empty if it has none.
     public Optional<Instant> maintenanceEnd(NodeId node) {
         return Optional.ofNullable(state.maintenance().get(node)).filter(now::isBefore);
