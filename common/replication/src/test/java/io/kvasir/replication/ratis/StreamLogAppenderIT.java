@@ -1,6 +1,7 @@
 package io.kvasir.replication.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -13,7 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.impl.RoleChanges;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.LifeCycle;
 import org.assertj.core.util.introspection.FieldSupport;
@@ -21,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StreamLogAppenderIT {
+    private static final TermIndex FIRST = TermIndex.valueOf(1, 2);
+
     @TempDir Path root;
 
     @Test
@@ -118,6 +124,33 @@ class StreamLogAppenderIT {
     /// Ratis ends a leadership under the group's lock, and waits for its appenders there.
     @Test
     void appenderStopsUnderGroupLockWhenFollowerHasLaterTerm() throws Exception {
+        assertStopsUnderGroupLock(appender -> appender.onFollowerTerm(0));
+    }
+
+    @Test
+    void appenderStopsUnderGroupLockWhenFollowerNeedsSnapshot() throws Exception {
+        assertStopsUnderGroupLock(
+                appender -> appender.newInstallSnapshotNotificationRequest(FIRST));
+    }
+
+    /// The receiver would take the sender for that term's leader, and reject the real one. A new
+    /// member has no election timeout that would end this.
+    @Test
+    void deposedLeaderSendsNoSnapshotNotificationInLaterTerm() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, root)) {
+            cluster.write("one");
+            TestCluster.Node leader = cluster.leader();
+            StreamLogAppender appender = appender(leader, cluster.except(leader).getFirst());
+            long term = appender.newInstallSnapshotNotificationRequest(FIRST).getLeaderTerm();
+
+            TestCluster.result(RoleChanges.follow(appender.getServer(), term + 1));
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> appender.newInstallSnapshotNotificationRequest(FIRST));
+        }
+    }
+
+    private void assertStopsUnderGroupLock(Consumer<StreamLogAppender> work) throws Exception {
         try (TestCluster cluster = TestCluster.of(3, root)) {
             cluster.write("one");
             TestCluster.Node leader = cluster.leader();
@@ -126,7 +159,7 @@ class StreamLogAppenderIT {
             synchronized (leader.server.raft().getDivision(RatisNames.group(cluster.group))) {
                 appender.defer(() -> {
                     begun.countDown();
-                    appender.onFollowerTerm(0);
+                    work.accept(appender);
                 });
                 begun.await();
                 assertThat(TestCluster.result(appender.stopAsync()))

@@ -2,16 +2,20 @@ package io.kvasir.replication.ratis.leader;
 
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/// A builder of one leadership's AppendEntries requests to one follower. They equal Ratis's, except
-/// that requests with entries for a caught-up member omit the members' commit indexes. Only Ratis's
+/// A builder of one leadership's requests to one follower. Its AppendEntries equal Ratis's, except
+/// that those with entries for a caught-up member omit the members' commit indexes. Only Ratis's
 /// metrics read those, and they are most of a small request's overhead. Not thread-safe.
 final class AppendRequests {
     private final RaftServer.Division replica;
@@ -48,6 +52,25 @@ final class AppendRequests {
                 .setPreviousLog(previous.toProto())
                 .addAllEntries(entries)
                 .setLeaderCommit(Math.min(committed, previous.getIndex() + entries.size()))
+                .build();
+    }
+
+    /// A snapshot notification in this leadership's term. Ratis's own carries the replica's current
+    /// term, so a deposed leader could pass for its successor. It also needs the group's lock,
+    /// under which a leader that steps down waits for its appenders.
+    ///
+    /// @throws IllegalStateException if the replica is in a later term
+    InstallSnapshotRequestProto notification(TermIndex first) {
+        // Read before the term is checked, or it might be a later leader's.
+        RaftConfiguration members = replica.getRaftConf();
+        AppendEntriesRequestProto heartbeat = byRatis(List.of(), null, 0);
+        return InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(heartbeat.getServerRequest())
+                .setLeaderTerm(heartbeat.getLeaderTerm())
+                .setNotification(
+                        NotificationProto.newBuilder().setFirstAvailableTermIndex(first.toProto()))
+                .setLastRaftConfigurationLogEntryProto(
+                        LogProtoUtils.toLogEntryProto(members, null, members.getLogEntryIndex()))
                 .build();
     }
 

@@ -39,7 +39,6 @@ import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -521,27 +520,26 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         getFollower().updateLastRpcSendTime(false);
         Connection connection = connections.take(getFollower().getPeer().getAddress());
         try {
-            InstallResponse response = new InstallResponse();
-            StreamObserver<InstallSnapshotRequestProto> requests =
-                    ClientCalls.asyncBidiStreamingCall(
-                            connection
-                                    .channel()
-                                    .newCall(
-                                            RaftServerProtocolServiceGrpc
-                                                    .getInstallSnapshotMethod(),
-                                            CallOptions.DEFAULT.withDeadlineAfter(
-                                                    responseTimeoutNanos, TimeUnit.NANOSECONDS)),
-                            response);
-            requests.onNext(newInstallSnapshotNotificationRequest(first));
-            requests.onCompleted();
-            onInstallResponse(
-                    first, response.reply.get(2 * responseTimeoutNanos, TimeUnit.NANOSECONDS));
+            var method = RaftServerProtocolServiceGrpc.getInstallSnapshotMethod();
+            CallOptions options =
+                    CallOptions.DEFAULT.withDeadlineAfter(
+                            responseTimeoutNanos, TimeUnit.NANOSECONDS);
+            var reply =
+                    ClientCalls.futureUnaryCall(
+                            connection.channel().newCall(method, options),
+                            newInstallSnapshotNotificationRequest(first));
+            onInstallResponse(first, reply.get(2 * responseTimeoutNanos, TimeUnit.NANOSECONDS));
         } catch (ExecutionException | TimeoutException e) {
             getFollower().getErrorState().updateErrorCount(true);
             LOG.info("{}: the snapshot notification failed: {}", this, e.toString());
         } finally {
             connections.giveBack(connection, System.nanoTime());
         }
+    }
+
+    @Override
+    public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex first) {
+        return new AppendRequests(getServer(), tap.leadership(), getFollower()).notification(first);
     }
 
     private void onInstallResponse(TermIndex first, InstallSnapshotReplyProto reply) {
@@ -584,27 +582,5 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     public CompletableFuture<LifeCycle.State> stopAsync() {
         tap.closed();
         return super.stopAsync();
-    }
-
-    /// An observer for the single response to a snapshot notification.
-    private static final class InstallResponse
-            implements StreamObserver<InstallSnapshotReplyProto> {
-        private final CompletableFuture<InstallSnapshotReplyProto> reply =
-                new CompletableFuture<>();
-
-        @Override
-        public void onNext(InstallSnapshotReplyProto value) {
-            reply.complete(value);
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            reply.completeExceptionally(error);
-        }
-
-        @Override
-        public void onCompleted() {
-            reply.completeExceptionally(new IOException("there was no answer"));
-        }
     }
 }
