@@ -197,13 +197,13 @@ public final class TransferSchedule {
     }
 
     /// The members that could lead immediately, the best first. Successive calls take turns among
-    /// the nodes. Empty if this replica does not lead.
+    /// the nodes. Empty unless this replica leads and is ready, which a transfer requires.
     public synchronized List<ReplicaId> successors(ReplicaStatus status, Advice advice) {
         List<ReplicaId> successors =
                 status.members().stream()
                         .map(Member::replica)
-                        .filter(each ->
-                                !each.equals(self) && ReplicaPlanner.isCaughtUp(each, status))
+                        .filter(each -> status.leadership().ready() && !each.equals(self))
+                        .filter(each -> ReplicaPlanner.isCaughtUp(each, status))
                         .sorted(
                                 Comparator.comparing(
                                                 (ReplicaId each) -> !isFit(each, status, advice))

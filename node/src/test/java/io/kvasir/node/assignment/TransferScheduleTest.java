@@ -11,6 +11,7 @@ import io.kvasir.node.assignment.Action.TransferLeadership;
 import io.kvasir.node.assignment.TransferSchedule.Advice;
 import io.kvasir.node.assignment.TransferSchedule.Led;
 import io.kvasir.replication.FollowerProgress;
+import io.kvasir.replication.Leadership;
 import io.kvasir.replication.ReplicaStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -157,6 +158,18 @@ class TransferScheduleTest {
         due.forEach(each -> schedule.ended(each.partition(), false));
         assertThat(round(999, NONE)).isEmpty();
         assertThat(round(1_000, NONE)).hasSize(2);
+    }
+
+    /// The transfer would be rejected, and a damaged leader would serve nobody during the backoff.
+    @Test
+    void aLeaderHasNoSuccessorUntilItIsReady() {
+        ReplicaStatus ready = ThreeMembers.leading(10, 10);
+        var elected = new Leadership(ready.leadership().term(), ready.leadership().leader(), false);
+        var early =
+                new ReplicaStatus(
+                        elected, ready.role(), 10, 10, ready.members(), ready.followers(), 0);
+        assertThat(schedule.successors(early, NONE)).isEmpty();
+        assertThat(schedule.successors(ready, NONE)).containsExactly(B, C);
     }
 
     /// Each attempt may block the partition's writers for a second.
