@@ -58,6 +58,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// An in-process cluster of storage nodes, with the test acting as the control plane.
@@ -379,26 +380,38 @@ final class TestNodes implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /// Waits until a node's replica has applied what the leader had committed by now.
+    /// Waits until the node's replica follows, and has applied the current leader's commit index.
     void awaitCaughtUp(PartitionId partition, String name) {
-        long committed = replicaOf(leader(partition), partition).status().commitIndex();
-        await().atMost(TIMEOUT)
-                .until(() -> {
-                    Replica replica = node(name).replicas().get(partition);
-                    return replica != null
-                            && replica.status().role() == ReplicaStatus.Role.FOLLOWER
-                            && replica.state().applied().index() >= committed;
-                });
+        awaitApplied(partition, name, ReplicaStatus.Role.FOLLOWER);
     }
 
     /// Waits until the node's replica has applied the current leader's commit index.
     void awaitReplicaCaughtUp(PartitionId partition, String name) {
+        awaitApplied(partition, name, ReplicaStatus.Role.values());
+    }
+
+    private void awaitApplied(PartitionId partition, String name, ReplicaStatus.Role... roles) {
         long committed = replicaOf(leader(partition), partition).status().commitIndex();
+        Predicate<Replica> done =
+                replica ->
+                        List.of(roles).contains(replica.status().role())
+                                && replica.state().applied().index() >= committed;
         await().atMost(TIMEOUT)
-                .until(() -> {
-                    Replica replica = node(name).replicas().get(partition);
-                    return replica != null && replica.state().applied().index() >= committed;
-                });
+                .untilAsserted(() ->
+                        assertThat(replica(name, partition).filter(done))
+                                .as(() ->
+                                        name
+                                                + " at index "
+                                                + committed
+                                                + ": "
+                                                + statuses(partition))
+                                .isPresent());
+    }
+
+    private List<String> statuses(PartitionId partition) {
+        return running.keySet().stream()
+                .map(name -> name + "=" + replica(name, partition).map(Replica::status))
+                .toList();
     }
 
     WriteResult write(PartitionId partition, WriteOperation operation) {
