@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 /// threads.
 final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final ByteString self;
-    private final Predicate<RaftGroupId> isOpening;
+    private final Predicate<RaftGroupId> isOpen;
     private final GroupGate gate;
     private final PeerChannels channels;
     private final Executor calls;
@@ -64,13 +64,13 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final SnapshotNotifications notifications;
     private final LocalDisk disk;
 
-    /// @param isOpening whether a group is still being opened. Ratis would accept a call to it, and
-    ///   then fail to open the group
+    /// @param isOpen whether a group has been opened completely. Ratis accepts calls before it has
+    ///   loaded the term and the log, and an absent group may begin to open at any moment
     /// @param server resolved on the first call
     /// @param calls the executor for calls that may block
     PeerGuard(
             RatisConfig config,
-            Predicate<RaftGroupId> isOpening,
+            Predicate<RaftGroupId> isOpen,
             GroupGate gate,
             Supplier<RaftServer> server,
             Promises promises,
@@ -80,7 +80,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         this.calls = calls;
         this.nonBlocking = new NonBlockingAppends(server);
         this.self = RatisNames.peer(config.self()).toByteString();
-        this.isOpening = isOpening;
+        this.isOpen = isOpen;
         this.gate = gate;
         this.heartbeats =
                 new CoalescedHeartbeats(
@@ -126,9 +126,9 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     }
 
     private @Nullable Status rejection(RaftGroupId group) {
-        return isOpening.test(group)
-                ? Status.UNAVAILABLE.withDescription(group + " is being opened")
-                : null;
+        return isOpen.test(group)
+                ? null
+                : Status.NOT_FOUND.withDescription(group + " is not open here");
     }
 
     private boolean isNonBlocking(AppendEntriesRequestProto request) {

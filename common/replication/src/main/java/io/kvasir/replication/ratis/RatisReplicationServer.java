@@ -88,7 +88,7 @@ public final class RatisReplicationServer implements ReplicationServer {
     private final ScheduledExecutorService clock;
     private final ScheduledExecutorService marking;
     private final ConcurrentHashMap<RaftGroupId, RatisLog> opening = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<GroupId, RatisLog> running = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<RaftGroupId, RatisLog> running = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     /// Starts the server, which is listening on return.
@@ -257,7 +257,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                 parameters,
                 new PeerGuard(
                         config,
-                        opening::containsKey,
+                        running::containsKey,
                         gate,
                         this::raft,
                         promises,
@@ -389,7 +389,7 @@ public final class RatisReplicationServer implements ReplicationServer {
         if (closed) {
             throw new IllegalStateException("the server is closed");
         }
-        if (running.containsKey(group)) {
+        if (running.containsKey(RatisNames.group(group))) {
             throw new InvalidArgumentException(group + " is running already");
         }
     }
@@ -421,13 +421,13 @@ public final class RatisReplicationServer implements ReplicationServer {
         } finally {
             opening.remove(id);
         }
-        running.put(group, log);
+        running.put(id, log);
         return log;
     }
 
     @Override
     public synchronized void remove(GroupId group) {
-        RatisLog log = running.remove(group);
+        RatisLog log = running.remove(RatisNames.group(group));
         // Stop first, so that the replica acknowledges nothing that its tombstone lacks.
         if (log != null) {
             stop(log);

@@ -97,6 +97,23 @@ final class PeerGuardIT {
         }
     }
 
+    /// Otherwise the group could begin to open before Ratis looks it up, and get the call half
+    /// open.
+    @Test
+    void callForAbsentGroupNeverReachesRatis() {
+        try (TestCluster cluster = TestCluster.of(1, root)) {
+            TestCluster.Node node = cluster.leader();
+            node.remove();
+            withChannel(
+                    node,
+                    channel -> {
+                        var stub = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
+                        assertThatThrownBy(() -> stub.requestVote(vote(cluster, "n1.a")))
+                                .hasMessageContainingAll("NOT_FOUND", "is not open here");
+                    });
+        }
+    }
+
     private static void assertGuarded(StatusRuntimeException error) {
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
         assertThat(error).hasMessageContaining("n1.gone").hasMessageContaining("n1.a");
