@@ -13,9 +13,11 @@
   <properties>
     <!-- These tests run long enough to benefit from the optimizing JIT compiler. -->
     <kvasir.testJvm>-XX:+UseSerialGC</kvasir.testJvm>
+    <kvasir.proc>full</kvasir.proc>
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-model</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId></dependency>

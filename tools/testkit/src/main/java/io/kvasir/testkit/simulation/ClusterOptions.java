@@ -1,5 +1,6 @@
 package io.kvasir.testkit.simulation;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
 /// Timing and fault settings of the simulated replicated log. Delays are uniformly distributed
@@ -8,7 +9,7 @@ import java.time.Duration;
 /// @param electionTimeout a follower starts an election after one to two timeouts without leader
 ///   contact; a leader steps down after two without a response from a majority
 /// @param submitDelayMax the maximum delay between an append and its insertion in the leader's log,
-///   so in-flight appends can be reordered
+///   so in-flight appends can be reordered, and the leader can lose and regain its leadership
 /// @param syncDelayMax the maximum delay until the leader's own log is durable; an earlier crash
 ///   loses the entry
 /// @param rejectedShare the fraction of appends that are rejected although the replica is the
@@ -24,6 +25,7 @@ import java.time.Duration;
 ///   replica believes that it is the leader
 /// @param logSynced false deliberately breaks the log: an entry counts as stored before it is
 ///   durable
+@RecordBuilder
 public record ClusterOptions(
         Duration electionTimeout,
         Duration heartbeatInterval,
@@ -39,7 +41,8 @@ public record ClusterOptions(
         int preservedEntries,
         int entryBytesMax,
         boolean readIndexConfirmed,
-        boolean logSynced) {
+        boolean logSynced)
+        implements ClusterOptionsBuilder.With {
     public static final ClusterOptions DEFAULT =
             new ClusterOptions(
                     Duration.ofMillis(1_000),
@@ -60,120 +63,18 @@ public record ClusterOptions(
 
     /// Disables fault injection, for tests of normal operation.
     public ClusterOptions calm() {
-        return new ClusterOptions(
-                electionTimeout,
-                heartbeatInterval,
-                messageDelayMax,
-                submitDelayMax,
-                syncDelayMax,
-                applyDelayMax,
-                0,
-                0,
-                0,
-                0,
-                flushInterval,
-                preservedEntries,
-                entryBytesMax,
-                readIndexConfirmed,
-                logSynced);
+        return withAppendShares(0, 0, 0).withLostMessageShare(0);
     }
 
     public ClusterOptions withAppendShares(double rejected, double unknown, double duplicated) {
-        return new ClusterOptions(
-                electionTimeout,
-                heartbeatInterval,
-                messageDelayMax,
-                submitDelayMax,
-                syncDelayMax,
-                applyDelayMax,
-                rejected,
-                unknown,
-                duplicated,
-                lostMessageShare,
-                flushInterval,
-                preservedEntries,
-                entryBytesMax,
-                readIndexConfirmed,
-                logSynced);
-    }
-
-    /// Sets the maximum delay before an append reaches the log. The leader may lose and regain
-    /// leadership in that time.
-    public ClusterOptions withSubmitDelayMax(Duration delay) {
-        return new ClusterOptions(
-                electionTimeout,
-                heartbeatInterval,
-                messageDelayMax,
-                delay,
-                syncDelayMax,
-                applyDelayMax,
-                rejectedShare,
-                unknownShare,
-                duplicatedShare,
-                lostMessageShare,
-                flushInterval,
-                preservedEntries,
-                entryBytesMax,
-                readIndexConfirmed,
-                logSynced);
-    }
-
-    public ClusterOptions withReadIndexConfirmed(boolean confirmed) {
-        return new ClusterOptions(
-                electionTimeout,
-                heartbeatInterval,
-                messageDelayMax,
-                submitDelayMax,
-                syncDelayMax,
-                applyDelayMax,
-                rejectedShare,
-                unknownShare,
-                duplicatedShare,
-                lostMessageShare,
-                flushInterval,
-                preservedEntries,
-                entryBytesMax,
-                confirmed,
-                logSynced);
-    }
-
-    public ClusterOptions withLogSynced(boolean synced) {
-        return new ClusterOptions(
-                electionTimeout,
-                heartbeatInterval,
-                messageDelayMax,
-                submitDelayMax,
-                syncDelayMax,
-                applyDelayMax,
-                rejectedShare,
-                unknownShare,
-                duplicatedShare,
-                lostMessageShare,
-                flushInterval,
-                preservedEntries,
-                entryBytesMax,
-                readIndexConfirmed,
-                synced);
+        return withRejectedShare(rejected)
+                .withUnknownShare(unknown)
+                .withDuplicatedShare(duplicated);
     }
 
     /// Sets how quickly logs are purged. Small values force lagging followers to install a
     /// snapshot.
     public ClusterOptions withFlushes(Duration interval, int preserved) {
-        return new ClusterOptions(
-                electionTimeout,
-                heartbeatInterval,
-                messageDelayMax,
-                submitDelayMax,
-                syncDelayMax,
-                applyDelayMax,
-                rejectedShare,
-                unknownShare,
-                duplicatedShare,
-                lostMessageShare,
-                interval,
-                preserved,
-                entryBytesMax,
-                readIndexConfirmed,
-                logSynced);
+        return withFlushInterval(interval).withPreservedEntries(preserved);
     }
 }
