@@ -93,7 +93,7 @@ final class EntryComposer {
         PartitionState state = partition.state();
         EntryBuilder builder = builder();
         List<Evaluated> evaluated = new ArrayList<>();
-        SystemCommand.Pending system = queue.pollSystem();
+        SystemCommand.Pending system = queue.pollSystem(chain.inFlight == 0);
         try {
             boolean something =
                     system == null

@@ -76,8 +76,12 @@ final class ProposalQueue {
         return next != null && next.command().isExclusive();
     }
 
-    SystemCommand.@Nullable Pending pollSystem() {
-        return systemArrivals.poll();
+    /// @param isIdle whether no entry is in flight. An exclusive command may have arrived since the
+    ///   caller asked `isExclusiveNext`.
+    SystemCommand.@Nullable Pending pollSystem(boolean isIdle) {
+        SystemCommand.Pending next = systemArrivals.peek();
+        boolean mayRun = next != null && (isIdle || !next.command().isExclusive());
+        return mayRun ? systemArrivals.poll() : null;
     }
 
     @Nullable Operation poll() {
@@ -174,7 +178,7 @@ final class ProposalQueue {
         for (Operation next = poll(); next != null; next = poll()) {
             next.respond(WriteFailures.notLeader());
         }
-        for (var next = pollSystem(); next != null; next = pollSystem()) {
+        for (var next = systemArrivals.poll(); next != null; next = systemArrivals.poll()) {
             next.done().complete(false);
         }
     }

@@ -11,6 +11,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.bulk.Cuts;
 import io.kvasir.node.partition.command.TransactionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
@@ -55,6 +56,7 @@ class ProposerFairnessTest {
     private final Deque<Runnable> diskReads = new ArrayDeque<>();
     private final Set<Bytes> uncached = new HashSet<>();
     private long nanos;
+    private final Queue<Runnable> duringComposition = new ArrayDeque<>();
     private final Queue<CompletableFuture<AppendResult>> appended = new ArrayDeque<>();
     private final ReplicatedLog log =
             (ReplicatedLog)
@@ -82,6 +84,7 @@ class ProposerFairnessTest {
     private final class EmptyPartition implements LedPartition {
         @Override
         public PartitionState state() {
+            Optional.ofNullable(duringComposition.poll()).ifPresent(Runnable::run);
             return PartitionState.initial(new PartitionId(1), Epoch.FIRST, KeyRange.ALL);
         }
 
@@ -139,6 +142,25 @@ class ProposerFairnessTest {
         Throttling throttling = ((WriteOutcome.Failed) outcomes.getLast()).throttling().get();
         assertThat(throttling.cause()).isEqualTo(Throttling.Cause.PARTITION_QUEUE);
         assertThat(throttling.keyspace()).isEqualTo(BUSY.value());
+    }
+
+    @Test
+    void exclusiveCommandThatArrivesDuringCompositionWaitsForEarlierEntries() {
+        var first = submit(QUIET, 1, 10);
+        runPool();
+        var ranAlone = new CompletableFuture<Boolean>();
+        SystemCommand command =
+                SystemCommand.exclusive((_, _, _) -> {
+                    ranAlone.complete(first.isDone() && appended.isEmpty());
+                    return Cuts.ENTRY;
+                });
+        duringComposition.add(() -> assertThat(proposer.submit(command)).isNotDone());
+        var _ = submit(QUIET, 1, 10);
+
+        commitNext();
+        commitNext();
+
+        assertThat(ranAlone).isCompletedWithValue(true);
     }
 
     @Test
