@@ -138,7 +138,8 @@ final class EntryComposer {
             EntryChain chain,
             PartitionState state,
             EntryBuilder builder) {
-        if (state.isSealed() && !system.command().isForSealed()) {
+        if (system.deadlineNanos() - clock.nanos().getAsLong() <= 0
+                || (state.isSealed() && !system.command().isForSealed())) {
             system.done().complete(false);
             return false;
         }

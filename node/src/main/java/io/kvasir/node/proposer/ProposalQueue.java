@@ -17,9 +17,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /// The work that waits for a proposer. Operations wait in a [FairQueue], so tables take turns and
-/// each keeps its order. Those that must be evaluated again go before them, and system commands go
-/// before all operations. An operation on a locked item is parked until the lock is released or its
-/// wait ends, and one whose records are not cached waits in a [PrefetchQueue].
+/// each keeps its order. Those that must be evaluated again go before them. System commands
+/// alternate with entries of operations, so neither starves. An operation on a locked item is
+/// parked until the lock is released or its wait ends, and one whose records are not cached waits
+/// in a [PrefetchQueue].
 ///
 /// Any thread may call `addAll`, `add`, `size` and `hasArrivals`. The rest belongs to the
 /// proposer's loop.
@@ -40,6 +41,7 @@ final class ProposalQueue {
     private final Timers timers;
     private final Runnable lockTimerFired;
     private boolean lockTimerRuns;
+    private boolean systemWasLast;
 
     /// @param lockTimerFired runs on a timer thread, and must make the loop call `onLockTimer`
     ProposalQueue(PrefetchQueue prefetches, Timers timers, Runnable lockTimerFired) {
@@ -72,16 +74,21 @@ final class ProposalQueue {
     }
 
     boolean isExclusiveNext() {
-        SystemCommand.Pending next = systemArrivals.peek();
+        SystemCommand.Pending next = nextSystem();
         return next != null && next.command().isExclusive();
     }
 
     /// @param isIdle whether no entry is in flight. An exclusive command may have arrived since the
     ///   caller asked `isExclusiveNext`.
     SystemCommand.@Nullable Pending pollSystem(boolean isIdle) {
-        SystemCommand.Pending next = systemArrivals.peek();
-        boolean mayRun = next != null && (isIdle || !next.command().isExclusive());
-        return mayRun ? systemArrivals.poll() : null;
+        SystemCommand.Pending next = nextSystem();
+        systemWasLast = next != null && (isIdle || !next.command().isExclusive());
+        return systemWasLast ? systemArrivals.poll() : null;
+    }
+
+    private SystemCommand.@Nullable Pending nextSystem() {
+        boolean hasOperations = !first.isEmpty() || !arrivals.isEmpty();
+        return systemWasLast && hasOperations ? null : systemArrivals.peek();
     }
 
     @Nullable Operation poll() {

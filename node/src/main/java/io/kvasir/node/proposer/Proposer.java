@@ -47,6 +47,7 @@ public final class Proposer {
 
     private static final int EVALUATIONS_MAX = 4;
     private static final int ROUNDS_PER_TURN_MAX = 8;
+    private static final long NO_TIMEOUT_NANOS = Long.MAX_VALUE / 2;
 
     private final ReplicatedLog log;
     private final LedPartition partition;
@@ -173,10 +174,15 @@ public final class Proposer {
 
     /// @return completes with whether the command took effect, never exceptionally
     public CompletableFuture<Boolean> submit(SystemCommand command) {
+        return submit(command, clock.nanos().getAsLong() + NO_TIMEOUT_NANOS);
+    }
+
+    /// @param deadlineNanos on the monotonic clock; a command not evaluated by then is dropped
+    public CompletableFuture<Boolean> submit(SystemCommand command, long deadlineNanos) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         boolean fits = command.isExclusive() || space.disk().pressure() != DiskPressure.EXHAUSTED;
         if (acceptsCommands() && fits) {
-            queue.add(new SystemCommand.Pending(command, done));
+            queue.add(new SystemCommand.Pending(command, deadlineNanos, done));
             schedule();
         } else {
             done.complete(false);

@@ -81,5 +81,5 @@ public interface SystemCommand {
     }
 
     /// A submitted command, whose future completes with whether it took effect.
-    record Pending(SystemCommand command, CompletableFuture<Boolean> done) {}
+    record Pending(SystemCommand command, long deadlineNanos, CompletableFuture<Boolean> done) {}
 }

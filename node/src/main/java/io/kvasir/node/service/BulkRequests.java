@@ -119,10 +119,12 @@ final class BulkRequests {
     }
 
     CompletableFuture<CutResponse> cut(CutRequest request, IncomingCall caller) {
-        return leader(request.getRange(), caller).thenCompose(target -> cut(request, target));
+        return leader(request.getRange(), caller)
+                .thenCompose(target -> cut(request, target, caller));
     }
 
-    private CompletableFuture<CutResponse> cut(CutRequest request, Target target) {
+    private CompletableFuture<CutResponse> cut(
+            CutRequest request, Target target, IncomingCall caller) {
         if (!target.replica.proposer().acceptsCommands()) {
             throw new RejectedException(ErrorCode.REJECTED, "the leader is not ready for a cut");
         }
@@ -138,7 +140,7 @@ final class BulkRequests {
         CutCommand command = new CutCommand(request, target);
         return target.replica
                 .proposer()
-                .submit(command)
+                .submit(command, caller.deadlineNanos())
                 .thenApply(done -> {
                     state(target);
                     CutResponse cut = command.cut;

@@ -51,6 +51,7 @@ class ProposerFairnessTest {
     private static final KeyspaceId QUIET = KeyspaceId.ofCounter(2);
     private static final long DEADLINE = 2;
     private static final long WAIT_END = 1;
+    private static final SystemCommand CUT = SystemCommand.exclusive((_, _, _) -> Cuts.ENTRY);
 
     private final BlockingQueue<Runnable> pool = new LinkedBlockingQueue<>();
     private final Deque<Runnable> diskReads = new ArrayDeque<>();
@@ -145,6 +146,21 @@ class ProposerFairnessTest {
     }
 
     @Test
+    void systemCommandsAndWritesTakeTurns() {
+        var cuts = IntStream.range(0, 4).mapToObj(_ -> proposer.submit(CUT)).toList();
+        var flood = submit(BUSY, 4000, 10);
+        var quiet = submit(QUIET, 1, 10);
+
+        commitNext();
+        commitNext();
+        assertThat(quiet).isCompleted();
+
+        commitNext();
+        assertThat(cuts).filteredOn(CompletableFuture::isDone).hasSize(2);
+        assertThat(flood).isNotDone();
+    }
+
+    @Test
     void exclusiveCommandThatArrivesDuringCompositionWaitsForEarlierEntries() {
         var first = submit(QUIET, 1, 10);
         runPool();
@@ -161,6 +177,22 @@ class ProposerFairnessTest {
         commitNext();
 
         assertThat(ranAlone).isCompletedWithValue(true);
+    }
+
+    @Test
+    void systemCommandThatExpiresInTheQueueGetsNoEntry() {
+        var first = proposer.submit(CUT, DEADLINE);
+        var expired = proposer.submit(CUT, DEADLINE);
+        var patient = proposer.submit(CUT);
+        runPool();
+        nanos = DEADLINE + 1;
+
+        commitNext();
+        commitNext();
+
+        assertThat(expired).isCompletedWithValue(false);
+        assertThat(first).isCompletedWithValue(true);
+        assertThat(patient).isCompletedWithValue(true);
     }
 
     @Test
