@@ -39,7 +39,7 @@ final class ServiceAvailability {
                 tooLong.add(
                         String.format(
                                 Locale.ROOT,
-                                "table %s: unavailable from %.1f s until %.1f s; it had to recover by %.1f s",
+                                "table %s: unavailable from %.1f s until %.1f s after the first probe; it had to recover by %.1f s",
                                 probe.table(),
                                 seconds(from, probes),
                                 seconds(probe.completedNanos(), probes),
