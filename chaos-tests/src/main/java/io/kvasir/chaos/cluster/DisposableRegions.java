@@ -30,6 +30,12 @@ public final class DisposableRegions implements AutoCloseable {
     /// Adds a cluster that has not started yet, and takes ownership of it.
     public void add(String region, DisposableCluster cluster) {
         clusters.put(region, cluster);
+        // So many JVMs on one machine spend more on profiling and C2 than they gain from it.
+        for (ServerProcess server : cluster.all()) {
+            List<String> options = new ArrayList<>(server.launch().javaOptions());
+            options.add("-XX:TieredStopAtLevel=1");
+            server.launchWith(server.launch().withJavaOptions(options));
+        }
     }
 
     /// Links all regions, and starts them in turn.
