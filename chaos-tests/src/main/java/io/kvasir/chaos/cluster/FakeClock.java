@@ -72,6 +72,8 @@ public final class FakeClock {
         SequencedMap<String, String> environment = new LinkedHashMap<>();
         environment.put("LD_PRELOAD", library().orElseThrow().toString());
         environment.put("FAKETIME_FORCE_MONOTONIC_FIX", monotonicToo ? "1" : "0");
+        // The JVM discards its startup cache if the jars seem to have changed.
+        environment.put("NO_FAKE_STAT", "1");
         return environment;
     }
 

@@ -3,6 +3,7 @@ package io.kvasir.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ class FakeClockIT {
     private static final long JUMP_SECONDS = 3600;
     private static final int WAITS_MAX = 100;
     private static final long TIMEOUT_SECONDS = 20;
+    private static final File JDK = new File(System.getProperty("java.home"));
 
     @TempDir Path directory;
     private Process waiter;
@@ -35,19 +37,20 @@ class FakeClockIT {
     }
 
     /// Says again and again how long a wait took and what the time is, in milliseconds by its own
-    /// clocks.
+    /// clocks, and when the JDK was modified.
     static final class Waiter {
         private Waiter() {}
 
         public static void main(String[] arguments) throws InterruptedException {
             Object monitor = new Object();
+            long modified = JDK.lastModified();
             while (!System.out.checkError()) {
                 long start = System.nanoTime();
                 synchronized (monitor) {
                     monitor.wait(WAIT_MILLIS);
                 }
                 long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-                System.out.println(waited + " " + System.currentTimeMillis());
+                System.out.println(waited + " " + System.currentTimeMillis() + " " + modified);
             }
         }
     }
@@ -98,6 +101,13 @@ class FakeClockIT {
             now = millisAfterWait();
         }
         assertThat(now).isGreaterThanOrEqualTo(jumped);
+    }
+
+    @Test
+    void filesKeepTheirTimes() throws IOException {
+        start(FakeClock.drift("1.5"));
+
+        assertThat(waiter.inputReader().readLine()).endsWith(" " + JDK.lastModified());
     }
 
     @Test
