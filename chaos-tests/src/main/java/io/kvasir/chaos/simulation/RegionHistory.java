@@ -53,6 +53,7 @@ final class RegionHistory {
 
     private final Set<ItemRecord> applied = new HashSet<>();
     private final List<BooleanSupplier> unresolved = new ArrayList<>();
+    private int transactions;
 
     /// The highest version that each global key has had. Keyspaces are unique across regions.
     private final Map<Bytes, Long> highest = new HashMap<>();
@@ -140,9 +141,9 @@ final class RegionHistory {
         throw SimulatedRegions.failure(outcome.toString());
     }
 
-    /// Commits at the lowest possible version, and leaves the item locked until [#resolve].
+    /// Records the commit, and leaves the item locked until [#resolve] or transaction recovery.
     private long transact(SimulatedRegion region, WriteCommand command) {
-        Bytes name = Bytes.utf8("transaction" + writes.size());
+        Bytes name = Bytes.utf8("transaction" + transactions++);
         TransactionId id = new TransactionId(command.key(), name, 1, name);
         if (!(step(
                         region,
@@ -154,13 +155,21 @@ final class RegionHistory {
         long lock =
                 ((TransactionResult.ActionResult.Succeeded) accepted.actions().getFirst())
                         .lockVersion();
-        var commit =
-                new TransactionStep.Resolve(
-                        id, true, List.of(new LockedKey(command.key(), lock)), lock + 1);
+        List<LockedKey> locks = List.of(new LockedKey(command.key(), lock));
+        var _ = step(region, new TransactionStep.Begin(id, 0, false, List.of(command.key())));
+        long version =
+                step(region, new TransactionStep.Decide(id, true, locks))
+                                instanceof TransactionResult.Recorded decided
+                        ? decided.record().version()
+                        : 0;
+        var resolve = new TransactionStep.Resolve(id, version != 0, locks, version);
         unresolved.add(() ->
                 region.controlPlane.leader(command.key()).isPresent()
-                        && step(region, commit) instanceof TransactionResult.Done);
-        return commit.version();
+                        && step(region, resolve) instanceof TransactionResult.Done);
+        if (version == 0) {
+            throw SimulatedRegions.failure("not committed");
+        }
+        return version;
     }
 
     private static CommandOutcome step(SimulatedRegion region, TransactionStep step) {

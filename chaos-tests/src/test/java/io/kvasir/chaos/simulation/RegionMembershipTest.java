@@ -182,6 +182,20 @@ class RegionMembershipTest {
         assertThat(RegionHistory.has(b, 1)).isFalse();
     }
 
+    @Test
+    void recoveryCompletesTheTransactionsThatTheHistoryCounts() {
+        start(b);
+        for (int key = 0; key < RegionHistory.KEYS; key++) {
+            world.history.write(a, key, PUT);
+        }
+        for (int i = 0; i < ROUNDS; i++) {
+            world.simulation.runFor(Duration.ofSeconds(1));
+            b.routers.work();
+        }
+
+        assertConverges(a, b);
+    }
+
     /// Starts with one settled item in region a and these others.
     private void start(SimulatedRegion... replicas) {
         await(a::isSwept);
