@@ -6,7 +6,7 @@ import io.kvasir.testkit.Seed;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 
-class SimulationsTest {
+class SimulationsIT {
     @Test
     void replayRunsOneSeedTwice() throws InterruptedException {
         Simulations.Outcome outcome =
