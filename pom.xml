@@ -68,7 +68,9 @@
     <kvasir.integrationOrder>alphabetical</kvasir.integrationOrder>
     <!-- Most of those JVMs end before the best compiler's code would pay: clusters take a third less CPU without it. -->
     <kvasir.testJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m</kvasir.testJvm>
-    <kvasir.testJvmRequired>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+EnableDynamicAgentLoading</kvasir.testJvmRequired>
+    <kvasir.testJvmRequired>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+EnableDynamicAgentLoading ${kvasir.hugePages}</kvasir.testJvmRequired>
+    <!-- As for servers, and in .mvn/jvm.config. The other options keep a system without huge pages silent. -->
+    <kvasir.hugePages>-XX:+UseTransparentHugePages -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off</kvasir.hugePages>
     <!-- Only .ci/soak runs the tests with these JUnit tags. -->
     <kvasir.excludedTags>soak,fuzz</kvasir.excludedTags>
 
