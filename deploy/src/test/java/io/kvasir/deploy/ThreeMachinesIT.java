@@ -3,6 +3,7 @@ package io.kvasir.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.chaos.cluster.Namespaces;
+import io.kvasir.launcher.Build;
 import io.kvasir.testkit.ClusterLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,24 +57,20 @@ class ThreeMachinesIT {
         Files.writeString(directory.resolve(name + ".sh"), text);
     }
 
-    /// A `kvasir` command that runs the classes under test.
+    /// A `kvasir` command that runs the build under test.
     private void writeCommand() throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
         List<String> options =
                 List.of(
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow",
+                        "-XX:+UseCompactObjectHeaders",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-Xmx256m");
+        String java = String.join("' '", Build.present().toolCommand(options));
         Path command = directory.resolve("kvasir");
         Files.writeString(
-                command,
-                "#!/bin/sh\nexec '%s' %s -cp '%s' io.kvasir.cli.Kvasir \"$@\"\n"
-                        .formatted(
-                                java,
-                                String.join(" ", options),
-                                System.getProperty("java.class.path")));
+                command, "#!/bin/sh\nexec '%s' %s \"$@\"\n".formatted(java, Build.MAIN_CLASS));
         Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 }
