@@ -10,6 +10,7 @@ import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// two processors, because a few busy threads batch better than many that must be woken.
 public final class PeerChannels implements AutoCloseable {
     private static final boolean EPOLL = Epoll.isAvailable();
+
+    /// TCP's own backoff would delay a reconnection after a network partition has healed.
+    private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
     private final Optional<PeerNegotiator> incoming;
     private final Optional<GrpcTlsConfig> outgoing;
@@ -75,11 +79,17 @@ public final class PeerChannels implements AutoCloseable {
     /// @param address `host:port`
     /// @return a channel whose callbacks run on a network thread and must not block
     public ManagedChannel open(String address) {
-        return open(address, thread());
+        return builder(address, thread()).build();
     }
 
-    /// Opens a connection that is served by the given thread.
+    /// Opens a connection that is served by the given thread. The caller replaces it if it fails.
     ManagedChannel open(String address, EventLoop thread) {
+        return builder(address, thread)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .build();
+    }
+
+    private NettyChannelBuilder builder(String address, EventLoop thread) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget(address)
                         .eventLoopGroup(thread)
@@ -87,7 +97,7 @@ public final class PeerChannels implements AutoCloseable {
                         .proxyDetector(_ -> null)
                         .disableRetry()
                         .directExecutor();
-        return (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
+        return tls == null ? builder.usePlaintext() : builder.sslContext(tls);
     }
 
     /// Call after all users of the threads are closed.

@@ -6,6 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.transport.LogConnections.Connection;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +54,40 @@ class LogConnectionsTest {
         connections.giveBack(rejected, 0);
         assertThat(rejected.channel().isShutdown()).isTrue();
         assertThat(connections.take(ADDRESS)).isNotSameAs(rejected);
+    }
+
+    @Test
+    void waitsLongerForAHandshakeThanForLaterResponses() throws IOException {
+        long second = TimeUnit.SECONDS.toNanos(1);
+        try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            Liveness liveness = connections.take("127.0.0.1:" + slow.getLocalPort()).liveness();
+
+            liveness.ping(0);
+            assertThat(liveness.isSilent(9 * second, second)).isFalse();
+            assertThat(liveness.isSilent(11 * second, second)).isTrue();
+
+            liveness.responded();
+            liveness.ping(20 * second);
+            assertThat(liveness.isSilent(22 * second, second)).isTrue();
+        }
+    }
+
+    /// A full accept queue drops packets, as a network partition does.
+    @Test
+    void givesUpOnAnUnreachableServerBeforeNettysThirtySeconds() throws IOException {
+        try (ServerSocket full = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
+                Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());
+                SocketChannel beyondBacklog = SocketChannel.open()) {
+            // Linux queues one connection more than the backlog.
+            beyondBacklog.configureBlocking(false);
+            beyondBacklog.connect(full.getLocalSocketAddress());
+
+            Connection lost = connections.take("127.0.0.1:" + full.getLocalPort());
+
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() ->
+                            lost.channel().getState(true) == ConnectivityState.TRANSIENT_FAILURE);
+        }
     }
 
     @Test
