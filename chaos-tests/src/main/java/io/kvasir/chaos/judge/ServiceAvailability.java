@@ -12,7 +12,7 @@ import java.util.Map;
 
 /// An availability checker: no partition is unavailable for long while a majority of its replicas
 /// remains, or after the others have returned.
-final class ServiceAvailability {
+public final class ServiceAvailability {
     /// Typical outages are far shorter; this bound also holds on a machine with busy CPUs.
     private static final long OUTAGE_NANOS_MAX = 45_000_000_000L;
 
@@ -52,6 +52,16 @@ final class ServiceAvailability {
         return tooLong.isEmpty()
                 ? new Verdict.Holds(probes.stream().filter(Probe::served).count())
                 : new Verdict.Violated(tooLong.getFirst(), tooLong);
+    }
+
+    /// Whether some table has served no probe since the fault was healed, and still has time to.
+    public static boolean isRecovering(List<Probe> probes, FaultRecord fault, long nowNanos) {
+        Map<String, Boolean> recovered = new LinkedHashMap<>();
+        for (Probe probe : probes) {
+            boolean servedSince = probe.served() && probe.invokedNanos() >= fault.healedNanos();
+            recovered.merge(probe.table(), servedSince, Boolean::logicalOr);
+        }
+        return recovered.containsValue(false) && nowNanos - fault.healedNanos() <= OUTAGE_NANOS_MAX;
     }
 
     /// @return the seconds since the first probe

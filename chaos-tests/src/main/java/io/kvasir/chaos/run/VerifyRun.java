@@ -13,6 +13,7 @@ import io.kvasir.chaos.judge.Checkers;
 import io.kvasir.chaos.judge.Failover;
 import io.kvasir.chaos.judge.InterimCheckers;
 import io.kvasir.chaos.judge.Latency;
+import io.kvasir.chaos.judge.ServiceAvailability;
 import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.report.ReportFiles;
 import io.kvasir.chaos.report.RunSummary;
@@ -210,6 +211,9 @@ public final class VerifyRun {
             long until = System.nanoTime() + options.durationNanos();
             long checked = System.nanoTime();
             while (driver.isPresent() && driver.get().runOne(until)) {
+                if (features.isPresent()) {
+                    awaitService();
+                }
                 if (faults().getLast().kind().boundsLatency()) {
                     Latency.describe(recorder.probes(), faults().getLast()).forEach(log);
                 } else if (faults().getLast().kind().isTimed()) {
@@ -224,6 +228,15 @@ public final class VerifyRun {
                 options.existing().get().awaitStop(until);
             } else {
                 TimeUnit.NANOSECONDS.sleep(until - System.nanoTime());
+            }
+        }
+
+        /// With all features, cold servers saturate a small machine. Servers that the next fault
+        /// restarts would take the cores that the others need to recover in time.
+        private void awaitService() throws InterruptedException {
+            FaultRecord last = faults().getLast();
+            while (ServiceAvailability.isRecovering(recorder.probes(), last, System.nanoTime())) {
+                TimeUnit.SECONDS.sleep(1);
             }
         }
 

@@ -36,6 +36,21 @@ class ServiceAvailabilityTest {
     }
 
     @Test
+    void recoveryLastsUntilEveryTableServesOrItsTimeIsUp() {
+        FaultRecord fault = fault(FaultKind.KILL_EVERYTHING, 100, 150);
+        List<Probe> probes = new ArrayList<>();
+        probes.add(new Probe("slow", 90 * S, 91 * S, true));
+        probes.add(new Probe("slow", 151 * S, 155 * S, false));
+        probes.add(new Probe("fast", 155 * S, 156 * S, true));
+
+        assertThat(ServiceAvailability.isRecovering(probes, fault, 195 * S)).isTrue();
+        assertThat(ServiceAvailability.isRecovering(probes, fault, 196 * S)).isFalse();
+
+        probes.add(new Probe("slow", 156 * S, 157 * S, true));
+        assertThat(ServiceAvailability.isRecovering(probes, fault, 158 * S)).isFalse();
+    }
+
+    @Test
     void overlappingFaultsOnTwoNodesLoseQuorum() {
         FaultRecord first = fault(FaultKind.PAUSE_LEADER, 100, 180);
         FaultRecord second = fault(FaultKind.KILL_FOLLOWER, 110, 170);
