@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// Simulation tests of one partition. Clients write and read while replicas crash, are cut off from
 /// each other and lose their disks; the checkers then verify the clients' history.
-class PartitionSimulationTest {
+class PartitionSimulationIT {
     private static final ClusterOptions ROUGH = SimulatedNodes.ROUGH;
 
     @Test

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class ClusterSimulationTest {
+class ClusterSimulationIT {
     @Test
     void clusterStartsInAnyOrderAndFinishesItsOperations() {
         Seeds.each(4, seed -> assertThat(new ClusterRun(seed).run().failures()).isEmpty());

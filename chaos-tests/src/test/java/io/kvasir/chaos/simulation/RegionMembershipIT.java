@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Changes of a global table's replicas during cuts, one scenario at a time.
-class RegionMembershipTest {
+class RegionMembershipIT {
     private static final int ROUNDS_MAX = 200;
 
     /// Enough for a change of replicas to complete, or for a write to be settled.
