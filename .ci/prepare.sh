@@ -51,7 +51,6 @@ from_conda() {
     echo "micromamba could not install $*. Their tests will be skipped, unless the PATH has these programs." >&2
   fi
 }
-from_conda opentofu-1.11.5-aws-6.46.0 opentofu=1.11.5 terraform-provider-aws=6.46.0
 from_conda seaweedfs seaweedfs=4.18
 from_conda kubernetes kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=3.19.0 etcd=3.4.16
 

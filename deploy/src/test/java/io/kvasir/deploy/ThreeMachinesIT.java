@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A test that follows docs/THREE-MACHINES.md and checks that the cluster is secured and survives
 /// the loss of one machine.
+@Tag("soak")
 class ThreeMachinesIT {
     private static final Markdown PAGE =
             Markdown.of(Repository.ROOT.resolve("docs/THREE-MACHINES.md"));

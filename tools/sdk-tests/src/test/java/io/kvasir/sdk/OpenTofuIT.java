@@ -22,6 +22,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 
 /// Tests of OpenTofu with the unmodified AWS provider. To cover another setting or resource, add it
 /// to the configurations in `src/test/tofu`: every plan after an apply must be empty.
+@Tag("soak")
 class OpenTofuIT {
     private static final String HOME = "us-east-1";
     private static final String AWAY = "eu-west-1";
@@ -55,7 +56,6 @@ class OpenTofuIT {
 
     /// The provider pauses for about 90 seconds after it adds an eventually consistent replica.
     @Test
-    @Tag("soak")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void addsAndRemovesAReplicaInAnotherCluster(@TempDir Path data, @TempDir Path directory)
             throws Exception {
