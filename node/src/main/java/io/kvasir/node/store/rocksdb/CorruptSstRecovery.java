@@ -10,8 +10,10 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.DBOptions;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +45,11 @@ final class CorruptSstRecovery {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         // Disable the paranoid checks just long enough to identify the corrupt files.
         try (DBOptions lenient = new DBOptions(options).setParanoidChecks(false);
+                Options reading = new Options(options, families.getFirst().getOptions());
                 RocksDB opened = RocksDB.open(lenient, database.toString(), families, handles)) {
-            Set<Integer> owners = owners(opened, handles, recorded);
+            Set<Bytes> owners = ownersOfCorruptFiles(opened, reading, recorded);
             for (int i = 0; i < families.size(); i++) {
-                if (!owners.contains(handles.get(i).getID()) && isIntact(opened, handles.get(i))) {
+                if (!owners.contains(Bytes.ofOwned(families.get(i).getName()))) {
                     intact.add(families.get(i));
                 } else {
                     LOG.error(
@@ -60,30 +63,25 @@ final class CorruptSstRecovery {
         return intact;
     }
 
-    /// Returns the ids of the column families that own the files.
-    private static Set<Integer> owners(
-            RocksDB database, List<ColumnFamilyHandle> families, Set<String> tables)
-            throws RocksDBException {
+    /// @return the names of column families
+    private static Set<Bytes> ownersOfCorruptFiles(
+            RocksDB database, Options reading, Set<String> recorded) throws RocksDBException {
+        database.disableFileDeletions(); // Compactions are running.
         Set<Bytes> names = new HashSet<>();
         for (LiveFileMetaData file : database.getLiveFilesMetaData()) {
-            if (tables.contains(file.fileName().replaceFirst("^/", ""))) {
+            if (recorded.contains(file.fileName().replaceFirst("^/", ""))
+                    || !opens(Path.of(file.path(), file.fileName()), reading)) {
                 names.add(Bytes.ofOwned(file.columnFamilyName()));
             }
         }
-        Set<Integer> owners = new HashSet<>();
-        for (ColumnFamilyHandle family : families) {
-            if (names.contains(Bytes.ofOwned(family.getName()))) {
-                owners.add(family.getID());
-            }
-        }
-        return owners;
+        return names;
     }
 
-    private static boolean isIntact(RocksDB database, ColumnFamilyHandle family)
-            throws RocksDBException {
-        try {
-            // Opens every SST file of the column family.
-            var _ = database.getPropertiesOfAllTables(family);
+    /// With the database's options, this reads the same blocks as its start: the footer, the
+    /// properties, the range deletions, the index and the filter.
+    private static boolean opens(Path file, Options reading) throws RocksDBException {
+        try (SstFileReader reader = new SstFileReader(reading)) {
+            reader.open(file.toString());
             return true;
         } catch (RocksDBException e) {
             if (isCorruption(e)) {

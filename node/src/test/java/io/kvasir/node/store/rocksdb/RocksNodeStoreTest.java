@@ -177,6 +177,35 @@ class RocksNodeStoreTest {
         }
     }
 
+    /// Each block of an SST file is longer than the step.
+    @Test
+    void opensWhicheverBlockOfAnSstFileIsCorrupt() throws Exception {
+        try (RocksNodeStore store = open()) {
+            filled(store, ONE);
+        }
+        Set<Path> intact = tables();
+        for (int at = 0, length = 1; at < length; at += 17) {
+            try (RocksNodeStore store = open()) {
+                PartitionStore two = store.create(TWO);
+                Mutation removal = new Mutation.DeleteRange(Bytes.utf8("b"), Bytes.utf8("c"));
+                two.write(List.of(put("a", "1"), removal));
+                two.flush().get(60, TimeUnit.SECONDS);
+            }
+            Path table = tables().stream().filter(t -> !intact.contains(t)).findFirst().get();
+            byte[] content = Files.readAllBytes(table);
+            length = content.length;
+            content[Math.min(at, length - 1)] ^= 1;
+            Files.write(table, content);
+
+            try (RocksNodeStore store = open()) {
+                assertThat(text(store.open(ONE), "a")).as("byte %d", at).isEqualTo("1");
+                if (store.partitions().contains(TWO)) {
+                    store.drop(TWO);
+                }
+            }
+        }
+    }
+
     /// Otherwise the database would become read-only again after every restart.
     @Test
     void corruptionFoundByCompactionDropsPartitionAtNextStart() throws Exception {
@@ -246,7 +275,6 @@ class RocksNodeStoreTest {
         }
     }
 
-    /// The last block before the footer locates all other blocks.
     @Test
     void scrubReadsStoreAsItWasWhenOpened() throws Exception {
         try (RocksNodeStore store = open()) {
@@ -307,6 +335,7 @@ class RocksNodeStoreTest {
         }
     }
 
+    /// The last block before the footer locates all other blocks.
     private static void flipNearEnd(Path table) throws IOException {
         byte[] content = Files.readAllBytes(table);
         content[content.length - 80] ^= 1;
