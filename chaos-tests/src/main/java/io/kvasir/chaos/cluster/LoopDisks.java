@@ -242,6 +242,11 @@ public final class LoopDisks implements AutoCloseable {
         LoopDevice.show(device(node), 0);
     }
 
+    public boolean hasUnreadableFile(ServerProcess node) {
+        String readAll = "find \"$0\" -type f -exec cat {} + >/dev/null";
+        return space.unavailableReason("sh", "-c", readAll, mount(node).toString()).isPresent();
+    }
+
     /// Triggers a file system error, which makes the file system read-only.
     public void breakDown(ServerProcess node) throws IOException {
         Files.writeString(

@@ -236,7 +236,7 @@ final class MachineFaults {
                         disks.mendContent(node);
                     }
                     nodes.forEach(ServerProcess::excuse);
-                    String revived = ProcessFaults.started(nodes);
+                    String revived = startedAfterOutage(disks, nodes);
                     Polling.until(
                             () -> nodes.stream().allMatch(node -> node.notReady().isEmpty()),
                             RESUME_POLL,
@@ -250,6 +250,23 @@ final class MachineFaults {
                     cutPower(disks, nodes);
                     return repaired(disks, nodes);
                 });
+    }
+
+    /// Once a page whose write failed has left the page cache, ext4 may fail to read it until the
+    /// next mount. No node can start on such a file.
+    private static String startedAfterOutage(LoopDisks disks, List<ServerProcess> nodes)
+            throws Exception {
+        try {
+            return ProcessFaults.started(nodes);
+        } catch (IllegalStateException e) {
+            ServerProcess stuck =
+                    nodes.stream()
+                            .filter(node -> !node.isRunning() && disks.hasUnreadableFile(node))
+                            .findFirst()
+                            .orElseThrow(() -> e);
+            repaired(disks, List.of(stuck));
+            return Fault.details(stuck.name() + " remounted", startedAfterOutage(disks, nodes));
+        }
     }
 
     /// @return the number of nodes that exited within a short wait; not all have to

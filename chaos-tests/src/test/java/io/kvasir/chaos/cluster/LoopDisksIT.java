@@ -56,6 +56,19 @@ class LoopDisksIT {
         }
     }
 
+    @Test
+    void tellsWhetherAFileIsUnreadable() throws Exception {
+        try (MountNamespace space = MountNamespace.open(directory);
+                LoopDisks disks = LoopDisks.mounted(List.of(node), space)) {
+            Files.writeString(space.reached(node.data()).resolve("file"), "text");
+            assertThat(disks.hasUnreadableFile(node)).isFalse();
+
+            disks.cutPower(node);
+
+            assertThat(disks.hasUnreadableFile(node)).isTrue();
+        }
+    }
+
     /// That its input ends is all that the namespace's keeper learns of a killed run.
     @Test
     void killedRunLeavesNoProcessMountOrImage() throws Exception {
