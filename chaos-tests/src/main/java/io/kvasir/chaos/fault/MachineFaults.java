@@ -265,7 +265,8 @@ final class MachineFaults {
                             .findFirst()
                             .orElseThrow(() -> e);
             repaired(disks, List.of(stuck));
-            return Fault.details(stuck.name() + " remounted", startedAfterOutage(disks, nodes));
+            List<ServerProcess> rest = nodes.stream().filter(node -> !node.equals(stuck)).toList();
+            return Fault.details(stuck.name() + " remounted", startedAfterOutage(disks, rest));
         }
     }
 
