@@ -256,18 +256,20 @@ final class MachineFaults {
     /// next mount. No node can start on such a file.
     private static String startedAfterOutage(LoopDisks disks, List<ServerProcess> nodes)
             throws Exception {
-        try {
-            return ProcessFaults.started(nodes);
-        } catch (IllegalStateException e) {
-            ServerProcess stuck =
-                    nodes.stream()
-                            .filter(node -> !node.isRunning() && disks.hasUnreadableFile(node))
-                            .findFirst()
-                            .orElseThrow(() -> e);
-            repaired(disks, List.of(stuck));
-            List<ServerProcess> rest = nodes.stream().filter(node -> !node.equals(stuck)).toList();
-            return Fault.details(stuck.name() + " remounted", startedAfterOutage(disks, rest));
+        nodes.forEach(ServerProcess::start);
+        String details = "";
+        for (ServerProcess node : nodes) {
+            try {
+                details = Fault.details(details, ProcessFaults.started(List.of(node)));
+            } catch (IllegalStateException e) {
+                if (node.isRunning() || !disks.hasUnreadableFile(node)) {
+                    throw e;
+                }
+                repaired(disks, List.of(node));
+                details = Fault.details(details, node.name() + " remounted");
+            }
         }
+        return details;
     }
 
     /// @return the number of nodes that exited within a short wait; not all have to
