@@ -54,8 +54,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// transactions, and split and merged partitions.
 ///
 /// From 0.2.0 on there is also the table `Orders`, with two GSIs, an LSI, TTL, and a stream that
-/// spans splits and a merge, and from 0.3.0 on a backup of each table. The nodes' clocks are set to
-/// just after the archives were made, so that nothing in them expires as the calendar moves on.
+/// spans splits and a merge. 0.3.0 adds a backup of each of these tables, and 0.4.0 the table
+/// `Vectors` with a vector index. The nodes' clocks are set to just after the archives were made,
+/// so that nothing in them expires as the calendar moves on.
 class ReleasedDataIT {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
@@ -67,7 +68,7 @@ class ReleasedDataIT {
 
     /// Later than every write in the archives, and within the 30 days for which `Orders` keeps
     /// changes.
-    private static final Instant AFTER_RELEASE = Instant.parse("2026-12-30T10:50:00Z");
+    private static final Instant AFTER_RELEASE = Instant.parse("2027-01-02T08:45:00Z");
 
     private static final Map<String, String> ORDERS = Map.of("TableName", "Orders");
     private static final List<String> INDEXES = List.of("byCity", "byState", "byTotal");
@@ -109,14 +110,22 @@ class ReleasedDataIT {
         open(
                 "0.3.0",
                 (client, dynamoDb) -> {
-                    List<String> tables = client.listTables();
-                    assertThat(tables).containsExactly("Bytes", "Number", "Orders", "Text");
-                    assertItemsAreUnchanged(client);
-                    assertOrdersAreUnchanged(dynamoDb);
-                    awaitUnchangedStream(dynamoDb);
-                    for (String table : tables) {
-                        assertHolds(client, restoreBackup(dynamoDb, table), table + ".backup");
-                    }
+                    assertThat(client.listTables())
+                            .containsExactly("Bytes", "Number", "Orders", "Text");
+                    assertTablesAndBackupsAreUnchanged(client, dynamoDb);
+                });
+    }
+
+    @Test
+    void opensTheDataOfRelease040AndSearchesItsVectors() throws Exception {
+        open(
+                "0.4.0",
+                (client, dynamoDb) -> {
+                    assertThat(client.listTables())
+                            .containsExactly("Bytes", "Number", "Orders", "Text", "Vectors");
+                    assertTablesAndBackupsAreUnchanged(client, dynamoDb);
+                    JsonNode shown = shownJson("Vectors.search.json").getFirst();
+                    eventually(() -> assertThat(nearestToOrigin(dynamoDb)).isEqualTo(shown));
                 });
     }
 
@@ -185,6 +194,16 @@ class ReleasedDataIT {
                 DynamoDbCalls dynamoDb = new DynamoDbCalls(running.dynamoDb())) {
             cluster.servers().forEach(server -> server.awaitServing(READY_TIMEOUT));
             check.run(client, dynamoDb);
+        }
+    }
+
+    private void assertTablesAndBackupsAreUnchanged(KvasirClient client, DynamoDbCalls dynamoDb)
+            throws Exception {
+        assertItemsAreUnchanged(client);
+        assertOrdersAreUnchanged(dynamoDb);
+        awaitUnchangedStream(dynamoDb);
+        for (String table : List.of("Bytes", "Number", "Orders", "Text")) {
+            assertHolds(client, restoreBackup(dynamoDb, table), table + ".backup");
         }
     }
 
@@ -298,6 +317,21 @@ class ReleasedDataIT {
     private static JsonNode scan(DynamoDbCalls dynamoDb, String index) throws Exception {
         return dynamoDb.call("Scan", Map.of("TableName", "Orders", "IndexName", index))
                 .get("Items");
+    }
+
+    private static JsonNode nearestToOrigin(DynamoDbCalls dynamoDb) throws Exception {
+        Map<String, String> zero = Map.of("N", "0");
+        return dynamoDb.call(
+                "SearchVectors",
+                Map.of(
+                        "TableName",
+                        "Vectors",
+                        "IndexName",
+                        "Near",
+                        "SearchVector",
+                        List.of(zero, zero),
+                        "TopK",
+                        30));
     }
 
     private static String streamArn(DynamoDbCalls dynamoDb) throws Exception {
