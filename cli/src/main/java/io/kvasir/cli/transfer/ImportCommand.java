@@ -116,6 +116,11 @@ public final class ImportCommand implements Callable<Integer> {
     private @Nullable String nullMarker;
 
     @Option(
+            names = "--short-rows",
+            description = "CSV: accept rows that omit their last cells, as absent attributes.")
+    private boolean hasShortRows;
+
+    @Option(
             names = "--concurrency",
             defaultValue = "16",
             paramLabel = "N",
@@ -174,6 +179,7 @@ public final class ImportCommand implements Callable<Integer> {
                         Optional.ofNullable(decimalSign),
                         Optional.ofNullable(trim),
                         Optional.ofNullable(nullMarker),
+                        hasShortRows,
                         List.of());
         if (given.table().isEmpty()) {
             return importModel(source, file);

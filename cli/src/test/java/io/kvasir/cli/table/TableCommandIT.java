@@ -271,6 +271,24 @@ class TableCommandIT {
     }
 
     @Test
+    void importAppliesTheConditionsOfRecords(@TempDir Path directory) throws IOException {
+        String records =
+                """
+                {"id":"a","n":9}
+                {"Item":{"id":"a","n":3},"ConditionExpression":"attribute_not_exists(id)"}
+                {"Item":{"id":"a","n":10},"ConditionExpression":"n = :n","ExpressionAttributeValues":{":n":9}}
+                {"Item":{"id":"a","n":4},"ConditionExpression":"n ="}
+                """;
+        Path file = Files.writeString(directory.resolve("a.jsonl"), records);
+
+        Ran ran = run("import", "Guarded", file.toString(), "-p", "id");
+
+        assertThat(ran.err).contains("2 records rejected", "line 2: ", "line 4: ");
+        assertThat(item(ok("export", "Guarded").strip()))
+                .isEqualTo(JsonItems.read("{\"id\":\"a\",\"n\":10}", JsonFormat.PLAIN));
+    }
+
+    @Test
     void importsAFileWithoutAHeader(@TempDir Path directory) throws IOException {
         String file = Files.writeString(directory.resolve("a.txt"), "a\t7\tt\t\\N\n").toString();
 

@@ -2,9 +2,11 @@ package io.kvasir.engines.transfer;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.archive.text.RecordCondition;
 import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.client.BatchWrite;
 import io.kvasir.client.BatchWriteResult;
+import io.kvasir.client.Expression;
 import io.kvasir.client.InvalidRequestException;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
@@ -74,7 +76,7 @@ final class Importer {
     }
 
     /// @param number of the record in the source, from 1
-    private record Put(long number, long line, Item item) {}
+    private record Put(long number, long line, Item item, Optional<RecordCondition> condition) {}
 
     /// A batch of puts with distinct keys, and the rejected records between them.
     private static final class Batch {
@@ -88,6 +90,7 @@ final class Importer {
         private long imported;
         private long rejected;
         private long taken;
+        private boolean hasFailed;
 
         Batch(long sequence) {
             this.sequence = sequence;
@@ -146,7 +149,7 @@ final class Importer {
 
     /// A record that an earlier run imported: later records may still repeat its key.
     private void skip(SourceRecord record) {
-        if (record instanceof SourceRecord.Good good) {
+        if (record instanceof SourceRecord.Good good && good.condition().isEmpty()) {
             try {
                 duplicates.add(inFlight.keyOf(good.item()), good.line());
             } catch (InvalidArgumentException e) {
@@ -163,7 +166,8 @@ final class Importer {
         switch (record) {
             case SourceRecord.Bad bad ->
                     reject(number, bad.line(), bad.reason(), bad.text(), batch);
-            case SourceRecord.Good good -> take(new Put(number, good.line(), good.item()));
+            case SourceRecord.Good good ->
+                    take(new Put(number, good.line(), good.item(), good.condition()));
         }
         batch.taken++;
         batch.lastRecord = number;
@@ -182,7 +186,9 @@ final class Importer {
             reject(put, String.valueOf(e.getMessage()), batch);
             return;
         }
-        duplicates.add(key, put.line());
+        if (put.condition().isEmpty()) {
+            duplicates.add(key, put.line());
+        }
         if (batch.keys.contains(key)) {
             flush();
         }
@@ -215,20 +221,27 @@ final class Importer {
     }
 
     private void send(Batch full) {
-        if (!full.puts.isEmpty()) {
-            try {
-                List<BatchWrite.Put> puts =
-                        full.puts.stream()
-                                .map(put -> new BatchWrite.Put(table, put.item()))
-                                .toList();
-                settle(full, client.batchWrite(BatchWrite.of(puts).timeout(timeout)));
-            } catch (InvalidRequestException e) {
-                // One bad item makes the whole request invalid: find it.
-                full.puts.forEach(put -> sendAlone(full, put));
-            }
+        if (!full.puts.isEmpty() && !sentTogether(full)) {
+            full.puts.stream().takeWhile(_ -> !full.hasFailed).forEach(put -> sendAlone(full, put));
         }
         if (full.imported + full.rejected == full.taken) {
             watermark.done(full.sequence, full.lastRecord, full.read, full.imported, full.rejected);
+        }
+    }
+
+    /// False if the puts must be sent one by one: a batch has no conditions, and one bad item makes
+    /// all of it invalid.
+    private boolean sentTogether(Batch full) {
+        if (full.puts.stream().anyMatch(put -> put.condition().isPresent())) {
+            return false;
+        }
+        try {
+            List<BatchWrite.Put> puts =
+                    full.puts.stream().map(put -> new BatchWrite.Put(table, put.item())).toList();
+            settle(full, client.batchWrite(BatchWrite.of(puts).timeout(timeout)));
+            return true;
+        } catch (InvalidRequestException e) {
+            return false;
         }
     }
 
@@ -248,8 +261,15 @@ final class Importer {
     }
 
     private void sendAlone(Batch full, Put record) {
+        Expression condition =
+                record.condition()
+                        .map(given ->
+                                new Expression(given.expression(), given.names(), given.values()))
+                        .orElse(Expression.NONE);
         try {
-            var _ = client.put(PutItem.into(table, record.item()).timeout(timeout));
+            var _ =
+                    client.put(
+                            PutItem.into(table, record.item()).onlyIf(condition).timeout(timeout));
             acknowledged(full, 1);
         } catch (KvasirException e) {
             rejected(full, record, e);
@@ -259,7 +279,8 @@ final class Importer {
     private void rejected(Batch full, Put record, KvasirException reason) {
         boolean itsOwnFault =
                 reason.code() == ErrorCode.INVALID_ARGUMENT
-                        || reason.code() == ErrorCode.ITEM_TOO_LARGE;
+                        || reason.code() == ErrorCode.ITEM_TOO_LARGE
+                        || reason.code() == ErrorCode.CONDITION_FAILED;
         if (itsOwnFault) {
             reject(record, reason.reason(), full);
         } else {
@@ -274,7 +295,10 @@ final class Importer {
     }
 
     private void reject(Put put, String reason, Batch of) {
-        String text = JsonItems.write(put.item(), JsonFormat.DYNAMODB);
+        String text =
+                put.condition()
+                        .map(condition -> condition.written(put.item()))
+                        .orElseGet(() -> JsonItems.write(put.item(), JsonFormat.DYNAMODB));
         reject(put.number(), put.line(), reason, text, of);
     }
 
@@ -284,6 +308,7 @@ final class Importer {
     }
 
     private void fail(Batch full, Throwable cause) {
+        full.hasFailed = true;
         String message =
                 "stopped at the batch that ends with line "
                         + full.lastLine

@@ -1,6 +1,7 @@
 package io.kvasir.archive.text;
 
 import io.kvasir.model.item.Item;
+import java.util.Optional;
 
 /// One record of a file: an item, or the reason why it is invalid.
 ///
@@ -8,7 +9,13 @@ import io.kvasir.model.item.Item;
 public sealed interface SourceRecord {
     long line();
 
-    public record Good(long line, Item item) implements SourceRecord {}
+    /// @param condition the condition that the existing item must meet
+    public record Good(long line, Item item, Optional<RecordCondition> condition)
+            implements SourceRecord {
+        public Good(long line, Item item) {
+            this(line, item, Optional.empty());
+        }
+    }
 
     /// @param text the record's source text, as far as it was readable
     public record Bad(long line, String reason, String text) implements SourceRecord {}

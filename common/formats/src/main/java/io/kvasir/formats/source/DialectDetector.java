@@ -93,10 +93,13 @@ final class DialectDetector {
         return rows;
     }
 
-    /// The separator that splits the most rows into the given number of cells.
+    /// The separator that splits the most rows into the named columns.
     ///
     /// @throws InvalidArgumentException if none fits any row, or two fit equally well
-    static char separator(String head, int columns, Format format) {
+    static char separator(String head, ImportSource source) {
+        Format format = source.format();
+        int columns = source.columnNames().size();
+        int cellsMin = source.hasShortRows() ? Math.min(2, columns) : columns;
         List<Dialect> dialects =
                 format.dialect()
                         .map(List::of)
@@ -107,7 +110,7 @@ final class DialectDetector {
                         : ',';
         List<Split> splits =
                 (columns == 1 ? Stream.of(usual) : TableLayout.SEPARATORS.stream())
-                        .map(separator -> Split.best(head, separator, dialects, columns))
+                        .map(separator -> Split.best(head, separator, dialects, cellsMin, columns))
                         .sorted(
                                 Comparator.comparingLong(Split::fitting)
                                         .thenComparingInt(Split::width)
@@ -115,10 +118,16 @@ final class DialectDetector {
                         .toList();
         Split best = splits.getFirst();
         if (best.fitting() == 0) {
+            if (source.hasShortRows() && best.width() == 1) {
+                return usual;
+            }
             throw new InvalidArgumentException(
                     "--columns names %d columns, but the first row has %d, separated by %s"
-                            .formatted(
-                                    columns, best.width(), TableLayout.nameOf(best.separator())));
+                                    .formatted(
+                                            columns,
+                                            best.width(),
+                                            TableLayout.nameOf(best.separator()))
+                            + (best.width() < columns ? TableSource.SHORT_ROWS_ADVICE : ""));
         }
         List<Character> tied =
                 splits.stream()
@@ -139,7 +148,8 @@ final class DialectDetector {
     /// @param fitting the number of rows with the wanted number of cells
     /// @param width the number of cells in the first row
     private record Split(char separator, long fitting, int width) {
-        static Split best(String head, char separator, List<Dialect> dialects, int columns) {
+        static Split best(
+                String head, char separator, List<Dialect> dialects, int cellsMin, int cellsMax) {
             long fitting = 0;
             int width = 0;
             for (Dialect dialect : dialects) {
@@ -154,7 +164,10 @@ final class DialectDetector {
                 fitting =
                         Math.max(
                                 fitting,
-                                rows.stream().filter(row -> row.cells().size() == columns).count());
+                                rows.stream()
+                                        .mapToInt(row -> row.cells().size())
+                                        .filter(cells -> cells >= cellsMin && cells <= cellsMax)
+                                        .count());
                 width = width > 0 || rows.isEmpty() ? width : rows.getFirst().cells().size();
             }
             return new Split(separator, fitting, width);

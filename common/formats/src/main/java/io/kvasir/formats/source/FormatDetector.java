@@ -59,8 +59,8 @@ record FormatDetector(
         if (!source.columns().isEmpty()) {
             throw new InvalidArgumentException(
                     "the input is JSON, which has its own types: --columns, --column-type,"
-                            + " --decimal-sign, --null and --trim apply only to CSV and other"
-                            + " delimited text");
+                            + " --decimal-sign, --null, --short-rows and --trim apply only to CSV and"
+                            + " other delimited text");
         }
         if (source.format() == Format.WORKBENCH) {
             return workbench(text);

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 /// @param decimalSign of numbers in columns: a point or a comma; the other one groups thousands
 /// @param trim whether to remove whitespace around unquoted cells; empty to follow the header
 /// @param nullMarker the text of an unquoted cell that stands for an absent attribute
+/// @param hasShortRows whether a row may omit its last cells
 /// @param indexes of the target table; their key types are the defaults for those columns
 public record ImportSource(
         Optional<Path> file,
@@ -30,6 +31,7 @@ public record ImportSource(
         Optional<Character> decimalSign,
         Optional<Boolean> trim,
         Optional<String> nullMarker,
+        boolean hasShortRows,
         List<IndexDefinition> indexes) {
     /// The format of the records.
     public enum Format {
@@ -93,6 +95,7 @@ public record ImportSource(
                 decimalSign,
                 trim,
                 nullMarker,
+                hasShortRows,
                 targetIndexes);
     }
 
@@ -106,6 +109,7 @@ public record ImportSource(
                 decimalSign,
                 trim,
                 nullMarker,
+                hasShortRows,
                 indexes);
     }
 
@@ -130,6 +134,7 @@ public record ImportSource(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                false,
                 List.of());
     }
 
@@ -139,6 +144,7 @@ public record ImportSource(
                 + (columnTypes.isEmpty() ? "" : ", column types " + new TreeMap<>(columnTypes))
                 + decimalSign.map(sign -> ", decimal sign " + sign).orElse("")
                 + trim.map(trims -> trims ? ", trimmed" : ", untrimmed").orElse("")
-                + nullMarker.map(marker -> ", null marker " + marker).orElse("");
+                + nullMarker.map(marker -> ", null marker " + marker).orElse("")
+                + (hasShortRows ? ", short rows" : "");
     }
 }

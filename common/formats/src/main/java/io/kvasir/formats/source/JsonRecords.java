@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.kvasir.archive.json.DataPipelineJson;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.archive.text.RecordCondition;
 import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.archive.text.TextEncoding;
 import io.kvasir.formats.source.ImportSource.Format;
@@ -16,8 +17,8 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
-import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,9 +52,9 @@ final class JsonRecords {
         }
         try {
             if (DataPipelineJson.readValue(text) instanceof MapValue document) {
-                MapValue item =
-                        fromDataPipeline(document).orElseGet(() -> unwrapped(line, document));
-                return new SourceRecord.Good(line, item(line, item));
+                return fromDataPipeline(document)
+                        .map(item -> new SourceRecord.Good(line, item(line, item)))
+                        .orElseGet(() -> unwrapped(line, document));
             }
             return new SourceRecord.Bad(line, "an item must be a JSON object", text);
         } catch (InvalidArgumentException e) {
@@ -72,24 +73,26 @@ final class JsonRecords {
                 : Optional.empty();
     }
 
-    private MapValue unwrapped(long line, MapValue document) {
+    private SourceRecord.Good unwrapped(long line, MapValue document) {
         MapValue inner = document;
-        List<String> beside = new ArrayList<>();
+        Map<String, AttributeValue> beside = new LinkedHashMap<>();
         while (!hasKey(inner)) {
             Optional<String> next = contentOf(inner);
             if (next.isEmpty()) {
-                return document;
+                return new SourceRecord.Good(line, item(line, document));
             }
-            List<String> names = new ArrayList<>(inner.entries().keySet());
-            names.remove(next.get());
-            names.removeAll(METADATA);
-            beside.addAll(names);
-            inner = (MapValue) requireNonNull(inner.entries().get(next.get()));
+            beside.putAll(inner.entries());
+            inner = (MapValue) requireNonNull(beside.remove(next.get()));
         }
-        for (String name : beside) {
+        boolean isTyped = isTypedKey(inner.entries().get(schema.partitionKey().name()));
+        Optional<RecordCondition> condition =
+                RecordCondition.in(beside, isTyped ? JsonFormat.DYNAMODB : JsonFormat.PLAIN);
+        beside.keySet().removeAll(METADATA);
+        beside.keySet().removeAll(RecordCondition.MEMBERS);
+        for (String name : beside.keySet()) {
             warnings.add("members beside the item are left out", line, () -> Warnings.shown(name));
         }
-        return inner;
+        return new SourceRecord.Good(line, item(line, inner), condition);
     }
 
     private static Optional<String> contentOf(MapValue wrapper) {

@@ -170,7 +170,7 @@ record TableLayout(
             ColumnType type = type(new Column(name, name, ColumnType.S, false), key, source);
             columns.add(new Column(name, name, type, false));
         }
-        char separator = DialectDetector.separator(head, names.size(), source.format());
+        char separator = DialectDetector.separator(head, source);
         long headerLine =
                 next(new TableRows(new StringReader(head), separator, dialect))
                         .filter(row -> repeats(row, names))

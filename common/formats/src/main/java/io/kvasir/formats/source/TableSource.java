@@ -22,11 +22,15 @@ import java.util.SequencedMap;
 
 /// The rows of a delimited text as items.
 final class TableSource implements RecordSource {
+    static final String SHORT_ROWS_ADVICE =
+            "; if rows may omit their last cells, pass --short-rows";
+
     private final Warnings warnings = new Warnings();
     private final TableRows rows;
     private final TableLayout layout;
     private final CellValues values;
     private final TextEncoding encoding;
+    private final boolean hasShortRows;
 
     TableSource(
             Reader text,
@@ -39,6 +43,7 @@ final class TableSource implements RecordSource {
         this.layout = layout;
         this.values = new CellValues(layout, source, numbers, escapes, warnings);
         this.encoding = encoding;
+        this.hasShortRows = source.hasShortRows();
         for (Column column : layout.columns()) {
             if (!column.name().isEmpty() && !column.name().equals(column.header())) {
                 warnings.add(
@@ -145,13 +150,14 @@ final class TableSource implements RecordSource {
 
     private Item item(Row row) {
         List<Cell> cells = row.cells();
-        if (cells.size() < layout.columns().size()) {
+        if (cells.size() < layout.columns().size() && !hasShortRows) {
             throw new InvalidArgumentException(
                     cells.size()
                             + " cells, but "
                             + layout.naming()
                             + " has "
-                            + layout.columns().size());
+                            + layout.columns().size()
+                            + SHORT_ROWS_ADVICE);
         }
         SequencedMap<String, AttributeValue> attributes = new LinkedHashMap<>();
         for (int i = 0; i < cells.size(); i++) {

@@ -26,7 +26,8 @@ record InputFile(
         Format format,
         Boolean trim,
         String nullMarker,
-        List<String> columns) {
+        List<String> columns,
+        boolean hasShortRows) {
     static final KeySchema KEY = KeySchema.of("id", KeyType.S);
 
     static InputFile of(Path directory, String name, byte[] content) throws IOException {
@@ -38,7 +39,8 @@ record InputFile(
                 Format.AUTO,
                 null,
                 null,
-                List.of());
+                List.of(),
+                false);
     }
 
     static InputFile of(Path directory, String name, String content) throws IOException {
@@ -48,32 +50,58 @@ record InputFile(
     InputFile type(String column, String type) {
         Map<String, String> all = new LinkedHashMap<>(types);
         all.put(column, type);
-        return new InputFile(path, all, encoding, sign, format, trim, nullMarker, columns);
+        return new InputFile(
+                path, all, encoding, sign, format, trim, nullMarker, columns, hasShortRows);
     }
 
     InputFile encoding(String name) {
         return new InputFile(
-                path, types, Charset.forName(name), sign, format, trim, nullMarker, columns);
+                path,
+                types,
+                Charset.forName(name),
+                sign,
+                format,
+                trim,
+                nullMarker,
+                columns,
+                hasShortRows);
     }
 
     InputFile sign(char decimal) {
-        return new InputFile(path, types, encoding, decimal, format, trim, nullMarker, columns);
+        return new InputFile(
+                path, types, encoding, decimal, format, trim, nullMarker, columns, hasShortRows);
     }
 
     InputFile as(Format given) {
-        return new InputFile(path, types, encoding, sign, given, trim, nullMarker, columns);
+        return new InputFile(
+                path, types, encoding, sign, given, trim, nullMarker, columns, hasShortRows);
     }
 
     InputFile trimming(boolean trims) {
-        return new InputFile(path, types, encoding, sign, format, trims, nullMarker, columns);
+        return new InputFile(
+                path, types, encoding, sign, format, trims, nullMarker, columns, hasShortRows);
     }
 
     InputFile withNull(String marker) {
-        return new InputFile(path, types, encoding, sign, format, trim, marker, columns);
+        return new InputFile(
+                path, types, encoding, sign, format, trim, marker, columns, hasShortRows);
     }
 
     InputFile named(String... names) {
-        return new InputFile(path, types, encoding, sign, format, trim, nullMarker, List.of(names));
+        return new InputFile(
+                path,
+                types,
+                encoding,
+                sign,
+                format,
+                trim,
+                nullMarker,
+                List.of(names),
+                hasShortRows);
+    }
+
+    InputFile withShortRows() {
+        return new InputFile(path, types, encoding, sign, format, trim, nullMarker, columns, true);
     }
 
     /// @param remarks the warnings after reading the whole file
@@ -105,6 +133,7 @@ record InputFile(
                         Optional.ofNullable(sign),
                         Optional.ofNullable(trim),
                         Optional.ofNullable(nullMarker),
+                        hasShortRows,
                         List.of());
         return OpenedSource.open(source, key, "Parts");
     }

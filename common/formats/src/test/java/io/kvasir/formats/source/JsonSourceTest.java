@@ -4,6 +4,7 @@ import static io.kvasir.formats.source.InputFile.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.archive.text.RecordCondition;
 import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.archive.text.TextLines;
 import io.kvasir.formats.source.InputFile.Read;
@@ -14,6 +15,7 @@ import io.kvasir.model.item.Item;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,5 +227,38 @@ class JsonSourceTest {
         assertThat(InputFile.of(directory, "part-00000", text.replace('\'', '"')).read().items())
                 .isEqualTo(typed.items())
                 .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'Item':{'id':{'S':'a'}},CONDITION:{':v':{'N':'3'}}}",
+                "[{'Put':{'TableName':'Parts','Item':{'id':{'S':'a'}},CONDITION:{':v':{'N':'3'}}}}]",
+                "{CONDITION:{':v':3},'Item':{'id':'a'}}"
+            })
+    void readsTheConditionBesideAnItem(String text) throws IOException {
+        String members =
+                "'ConditionExpression':'#n < :v','ExpressionAttributeNames':{'#n':'n'},'ExpressionAttributeValues'";
+        var condition =
+                new RecordCondition(
+                        "#n < :v", Map.of("#n", "n"), Map.of(":v", AttributeValue.of(3)));
+
+        Read read = json(text.replace("CONDITION", members)).read();
+
+        assertThat(((SourceRecord.Good) read.records().getFirst()).condition()).contains(condition);
+        assertThat(read.remarks()).isEmpty();
+        assertThat(json(condition.written(item("id", "a"))).read().records())
+                .isEqualTo(read.records());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'Expected':{'id':{'Exists':false}}",
+                "'ConditionExpression':{}",
+                "'ExpressionAttributeNames':{'#n':'n'}"
+            })
+    void rejectsAConditionThatItCannotApply(String members) throws IOException {
+        assertThat(json("{'Item':{'id':{'S':'a'}}," + members + "}").read().bad()).hasSize(1);
     }
 }

@@ -213,4 +213,22 @@ class TableSourceTest {
     private InputFile csv(String text) throws IOException {
         return InputFile.of(directory, "parts.csv", text);
     }
+
+    @Test
+    void shortRowsNeedTheOptionThatTheErrorNames() throws IOException {
+        InputFile file = InputFile.of(directory, "short.csv", "a;Bolt\nb;Nut;yes\nc\n");
+        InputFile some = file.named("id", "name", "spare");
+        InputFile all = file.named("id", "name", "spare", "note");
+
+        assertThat(some.read().bad())
+                .hasSize(2)
+                .allMatch(bad -> bad.reason().endsWith("--short-rows"));
+        assertThatThrownBy(all::read).hasMessageEndingWith("--short-rows");
+        assertThat(some.withShortRows().read().items())
+                .isEqualTo(all.withShortRows().read().items())
+                .containsExactly(
+                        item("id", "a", "name", "Bolt"),
+                        item("id", "b", "name", "Nut", "spare", "yes"),
+                        item("id", "c"));
+    }
 }

@@ -114,7 +114,7 @@ final class RangeImport {
     private void add(Table table, SourceRecord record) {
         switch (record) {
             case SourceRecord.Bad bad -> reject(bad.line(), bad.reason());
-            case SourceRecord.Good(long line, Item item) -> {
+            case SourceRecord.Good(long line, Item item, _) -> {
                 try {
                     IndexValues.require(IndexValues.Source.ITEM, table.indexes(), item::get);
                     batch.add(
