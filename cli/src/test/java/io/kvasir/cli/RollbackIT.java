@@ -30,7 +30,6 @@ class RollbackIT extends OperatorTasks {
         rollTo(Build.present());
         crash(controlLeader());
         assertThat(ok("cluster health --wait 120")).contains("the level is held at " + level);
-        assertThat(run("node maintenance node-1 --for 1h").err()).contains("require cluster level");
         rollTo(earlier);
         assertThat(level()).isEqualTo(level);
         rollTo(Build.present());

@@ -76,8 +76,11 @@ public record Level(int value) implements Comparable<Level> {
     /// Replicas grant leases to their leaders.
     public static final Level LEADER_LEASES = RULES_REPAIR;
 
+    /// Routers run jobs that put or delete items in bulk.
+    public static final Level BULK_JOBS = new Level(10);
+
     /// The level that this build supports.
-    public static final Level OF_BUILD = RULES_REPAIR;
+    public static final Level OF_BUILD = BULK_JOBS;
 
     public Level {
         if (value < 1) {
