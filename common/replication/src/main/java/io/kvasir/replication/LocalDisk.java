@@ -8,6 +8,11 @@ public interface LocalDisk {
 
     DiskPressure pressure();
 
+    /// How long a small write has been waiting for the disk; 0 if none is.
+    default long stalledNanos() {
+        return 0;
+    }
+
     /// Whether the unflushed state fits on the disk.
     default boolean mayFlush() {
         return true;

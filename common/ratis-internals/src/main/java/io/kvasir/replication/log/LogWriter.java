@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,6 +83,9 @@ public final class LogWriter implements Closeable {
                     Thread.ofPlatform().daemon().name("raft-log-files").factory());
     private final Thread thread;
 
+    /// When the thread began its current batch; null while it waits for one.
+    private volatile @Nullable Long busySinceNanos;
+
     /// @param root the directory that contains all log files
     /// @param journal a directory for the journal's exclusive use
     /// @param appendBytesMax the largest single append of a log
@@ -138,6 +142,12 @@ public final class LogWriter implements Closeable {
         return new Turn(log);
     }
 
+    /// The time spent on the current batch; 0 if there is none.
+    public long busyNanos() {
+        Long since = busySinceNanos;
+        return since == null ? 0 : System.nanoTime() - since;
+    }
+
     public boolean isOwnThread() {
         return thread.equals(Thread.currentThread());
     }
@@ -190,7 +200,9 @@ public final class LogWriter implements Closeable {
     private List<Turn> write() {
         List<Turn> more = new ArrayList<>();
         List<List<Turn>> all = new ArrayList<>();
+        busySinceNanos = null;
         all.add(take());
+        busySinceNanos = System.nanoTime();
         requested.drainTo(all);
         all.forEach(taken::addAll);
         for (Turn turn : taken) {

@@ -1,9 +1,14 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.replication.ratis.leader.FollowerTap;
+import io.kvasir.replication.ratis.transport.VoteService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -17,7 +22,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The first election of a new group, started without waiting for the election timeout. It requests
+/// An election that starts without waiting for the election timeout. For a new group, it requests
 /// pre-votes, which change no state, from peers that may not be running yet, and starts the
 /// election once a majority would vote. It backs off exponentially, because many groups may be
 /// waiting for the same node. If it fails, the group holds a normal election.
@@ -67,44 +72,91 @@ final class Campaign {
         int votes = 1;
         var members = division.getRaftConf().getCurrentPeers();
         for (RaftPeer peer : members) {
-            if (!peer.getId().equals(context.self()) && preVote(peer.getId(), last())) {
+            if (!peer.getId().equals(context.self())
+                    && preVote(peer.getId(), last())
+                            .filter(reply -> reply.getServerReply().getSuccess())
+                            .isPresent()) {
                 votes++;
             }
         }
         return votes > members.size() / 2;
     }
 
-    /// Blocks for a request on the connection that carries votes and transfers. It claims the
-    /// longest possible log, because a candidate that is behind would hurry the peer's election.
+    /// Blocks for a request on the connection that carries votes and transfers.
     void connect(RaftPeerId peer) {
-        var _ = preVote(peer, TermIndex.valueOf(Long.MAX_VALUE, Long.MAX_VALUE));
+        var _ = isFit(peer);
     }
 
-    private boolean preVote(RaftPeerId peer, TermIndex last) {
-        try {
-            return context.server()
-                    .getServerRpc()
-                    .requestVote(
-                            RequestVoteRequestProto.newBuilder()
-                                    .setServerRequest(header(peer))
-                                    .setCandidateTerm(division.getInfo().getCurrentTerm())
-                                    .setPreVote(true)
-                                    .setCandidateLastEntry(last.toProto())
-                                    .build())
-                    .getServerReply()
-                    .getSuccess();
-        } catch (IOException | StatusRuntimeException e) {
-            LOG.debug("{}: {} does not vote yet: {}", group, peer, e.toString());
-            return false;
+    /// The reason not to transfer the leadership to a follower, if there is one.
+    Optional<String> obstacle(FollowerTap successor) {
+        Duration within = context.config().electionTimeoutMin();
+        if (successor.answers(within)) {
+            boolean fit = isFit(successor.peer());
+            if (successor.answers(within)) {
+                return fit ? Optional.empty() : Optional.of("replays its log, or its disk stalls");
+            }
+        }
+        return Optional.of("does not answer");
+    }
+
+    /// Asks a peer whether it is [fit][Fitness] to lead, with a pre-vote. That claims the longest
+    /// possible log, because a candidate that is behind would hurry the peer's election.
+    private boolean isFit(RaftPeerId peer) {
+        TermIndex longest = TermIndex.valueOf(Long.MAX_VALUE, Long.MAX_VALUE);
+        // The first call can fail on a connection from before the peer's restart.
+        return preVote(peer, longest)
+                .or(() -> preVote(peer, longest))
+                .filter(VoteService::isFit)
+                .isPresent();
+    }
+
+    /// Makes the first fit follower stand for election, on behalf of a leader that is not ready.
+    /// Ratis transfers only a ready leadership.
+    void yieldToAny(List<RaftPeerId> followers) {
+        for (RaftPeerId peer : followers) {
+            try {
+                if (isFit(peer)
+                        && division.getInfo().isLeader()
+                        && !division.getInfo().isLeaderReady()) {
+                    LOG.info("{}: still replaying its log; yielding to {}", group, peer);
+                    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+                    context.server().getServerRpc().startLeaderElection(election(peer, last));
+                    return;
+                }
+            } catch (IOException | StatusRuntimeException e) {
+                LOG.info("{}: {} did not take over: {}", group, peer, e.toString());
+            }
         }
     }
 
+    /// @return empty if the peer does not respond
+    private Optional<RequestVoteReplyProto> preVote(RaftPeerId peer, TermIndex last) {
+        try {
+            return Optional.of(
+                    context.server()
+                            .getServerRpc()
+                            .requestVote(
+                                    RequestVoteRequestProto.newBuilder()
+                                            .setServerRequest(header(peer))
+                                            .setCandidateTerm(division.getInfo().getCurrentTerm())
+                                            .setPreVote(true)
+                                            .setCandidateLastEntry(last.toProto())
+                                            .build()));
+        } catch (IOException | StatusRuntimeException e) {
+            LOG.debug("{}: {} does not vote yet: {}", group, peer, e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private StartLeaderElectionRequestProto election(RaftPeerId candidate, TermIndex last) {
+        return StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(header(candidate))
+                .setLeaderLastEntry(last.toProto())
+                .build();
+    }
+
     private void elect() throws IOException {
-        StartLeaderElectionRequestProto request =
-                StartLeaderElectionRequestProto.newBuilder()
-                        .setServerRequest(header(context.self()))
-                        .setLeaderLastEntry(last().toProto())
-                        .build();
+        StartLeaderElectionRequestProto request = election(context.self(), last());
         try {
             context.gate()
                     .runExclusively(

@@ -6,8 +6,8 @@ import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.FollowerTap;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -111,29 +111,26 @@ final class GroupCommands {
         run(() -> new Campaign(group, context, replica).connect(RatisNames.peer(member)), () -> {});
     }
 
-    /// Writes wait until a transfer ends, so the successor must first answer a heartbeat, and the
-    /// connection for the transfer is opened beforehand.
+    /// Writes wait until a transfer ends, so the successor must first answer a heartbeat, and
+    /// report that it is fit to lead. That also opens the connection for the transfer.
     CompletableFuture<MembershipResult> transferIfAnswering(
             RaftServer.Division replica, ReplicaId to, FollowerTap successor) {
-        CompletableFuture<Boolean> answers = new CompletableFuture<>();
+        CompletableFuture<Optional<String>> obstacle = new CompletableFuture<>();
         run(
                 () -> {
-                    Duration within = context.config().electionTimeoutMin();
                     try {
-                        if (successor.answers(within)) {
-                            new Campaign(group, context, replica).connect(successor.peer());
-                            answers.complete(successor.answers(within));
-                        }
+                        obstacle.complete(
+                                new Campaign(group, context, replica).obstacle(successor));
                     } finally {
-                        answers.complete(false);
+                        obstacle.complete(Optional.of("could not be asked"));
                     }
                 },
-                () -> answers.complete(false));
-        return answers.thenCompose(answered ->
-                answered
+                () -> obstacle.complete(Optional.of("could not be asked")));
+        return obstacle.thenCompose(found ->
+                found.isEmpty()
                         ? transfer(to)
                         : CompletableFuture.completedFuture(
-                                new MembershipResult.NotDone(to + " does not answer")));
+                                new MembershipResult.NotDone(to + " " + found.get())));
     }
 
     CompletableFuture<MembershipResult> transfer(ReplicaId to) {

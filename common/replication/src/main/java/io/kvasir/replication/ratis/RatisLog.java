@@ -10,6 +10,7 @@ import io.kvasir.replication.Member;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
+import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.StateMachine;
 import io.kvasir.replication.ratis.convert.EntryBytes;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -72,6 +73,7 @@ final class RatisLog implements ReplicatedLog {
     private final RecentEntries recent;
     private final ApplyBacklog backlog;
     private final Watchdog watchdog;
+    private final Fitness fitness;
     private final StateMachineAdapter adapter;
     private final ReplicaView view;
     private final GroupCommands commands;
@@ -125,6 +127,7 @@ final class RatisLog implements ReplicatedLog {
         this.recent = new RecentEntries(context.entries()::groupBytes);
         this.backlog = new ApplyBacklog(this::appliedIndex, context.entries()::windowBytes);
         this.watchdog = new Watchdog(config.electionTimeoutMax().toNanos());
+        this.fitness = new Fitness(group, context, followers);
         this.commands = new GroupCommands(raftGroup, context);
         this.adapter =
                 new StateMachineAdapter(
@@ -373,6 +376,9 @@ final class RatisLog implements ReplicatedLog {
             context.metrics().steppedDown(group, silent);
             commands.stepDown();
         }
+        if (leads) {
+            fitness.tick(running, nowNanos);
+        }
         if (flush.isDue(nowNanos)) {
             adapter.requestTurn();
         }
@@ -477,7 +483,8 @@ final class RatisLog implements ReplicatedLog {
                     backlog::delay);
             SharedUpdater.install(opened, adapter, context.appliers());
             SharedThreads.runBy(context.responding(), opened);
-            Roles.install(opened, () -> context.promises().await(raftGroup));
+            Roles.install(
+                    opened, () -> context.promises().await(raftGroup), () -> fitness.isFit(opened));
             division = opened;
         }
 
@@ -500,6 +507,9 @@ final class RatisLog implements ReplicatedLog {
             followers.clear();
             var _ = lease.release(barrier.round());
             barrier.fail("leadership was lost");
+            if (fitness.isStalled()) {
+                pending.stalled();
+            }
         }
 
         /// The replica may have been removed while the snapshot was queued. Recreating its record

@@ -74,11 +74,20 @@ public final class ElectionTimer extends FollowerState {
             hurriedAfter = null;
             timeoutNanos = replica.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
         }
-        if (nowNanos - waitsSinceNanos < timeoutNanos || getOutstandingOp() > 0) {
+        long overdueNanos = nowNanos - waitsSinceNanos - timeoutNanos;
+        if (overdueNanos < 0 || overdueNanos < handicapNanos() || getOutstandingOp() > 0) {
             return false;
         }
         waitSince(nowNanos);
         return true;
+    }
+
+    /// A replica that is unfit to lead lets the timeouts of all others expire first.
+    private long handicapNanos() {
+        return Roles.isFit(replica)
+                        || replica.getRaftConf().getOtherPeers(replica.getId()).isEmpty()
+                ? 0
+                : replica.properties().maxRpcTimeout().toLong(TimeUnit.NANOSECONDS);
     }
 
     private void waitSince(long nanos) {

@@ -1,6 +1,8 @@
 package org.apache.ratis.server.impl;
 
 import java.util.function.LongConsumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.segmented.SharedLog;
@@ -26,6 +28,22 @@ public final class LeaderLog {
     /// @throws IllegalStateException if the log is closed or has failed
     public static Response append(
             RaftServer.Division replica, StateMachineLogEntryProto entry, LongConsumer handedOver) {
+        return append(
+                replica, LogEntryProto.newBuilder().setStateMachineLogEntry(entry), handedOver);
+    }
+
+    /// Appends an entry that state machines skip, if the replica is a ready leader.
+    public static void appendNoOp(RaftServer.Division replica) {
+        var _ =
+                append(
+                        replica,
+                        LogEntryProto.newBuilder()
+                                .setMetadataEntry(MetadataProto.getDefaultInstance()),
+                        _ -> {});
+    }
+
+    private static Response append(
+            RaftServer.Division replica, LogEntryProto.Builder entry, LongConsumer handedOver) {
         RaftServerImpl server = (RaftServerImpl) replica;
         LeaderStateImpl leader;
         synchronized (server) {

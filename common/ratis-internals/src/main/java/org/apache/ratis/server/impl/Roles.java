@@ -4,8 +4,10 @@ import io.kvasir.replication.internals.PrivateMember;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LeaderState.StepDownReason;
 import org.jspecify.annotations.Nullable;
 
 /// A replica's role state, with an [ElectionTimer] for a follower and a [Candidacy] for a
@@ -15,19 +17,36 @@ public final class Roles extends RoleInfo {
     private final AtomicReference<@Nullable Candidate> candidate = new AtomicReference<>();
 
     private final Runnable awaitLeases;
+    private final BooleanSupplier fit;
 
     private record Candidate(Candidacy candidacy, LeaderElection election) {}
 
-    private Roles(RaftPeerId self, Runnable awaitLeases) {
+    private Roles(RaftPeerId self, Runnable awaitLeases, BooleanSupplier fit) {
         super(self);
         this.awaitLeases = awaitLeases;
+        this.fit = fit;
     }
 
     /// Call before the replica starts.
     ///
     /// @param awaitLeases blocks until the leases that the replica has granted have ended
-    public static void install(RaftServer.Division replica, Runnable awaitLeases) {
-        PrivateMember.REPLICA_ROLE.set(replica, new Roles(replica.getId(), awaitLeases));
+    /// @param fit whether the replica could serve as leader now; must not block
+    public static void install(
+            RaftServer.Division replica, Runnable awaitLeases, BooleanSupplier fit) {
+        PrivateMember.REPLICA_ROLE.set(replica, new Roles(replica.getId(), awaitLeases, fit));
+    }
+
+    public static boolean isFit(RaftServer.Division replica) {
+        return ((Roles) ((RaftServerImpl) replica).getRole()).fit.getAsBoolean();
+    }
+
+    /// Makes a leader's own thread step down. That needs neither the disk nor a virtual thread,
+    /// whose carriers a hung disk can occupy. Never blocks.
+    public static void stepDown(RaftServer.Division replica) {
+        ((RaftServerImpl) replica)
+                .getRole()
+                .getLeaderState()
+                .ifPresent(leader -> leader.submitStepDownEvent(StepDownReason.FORCE));
     }
 
     @Override

@@ -126,6 +126,13 @@ public final class PendingAppends {
                 _ -> new AppendResult.Unknown("the state was replaced by a snapshot"));
     }
 
+    /// Records that the disk hangs, so that this replica will not learn the outcomes in time.
+    public void stalled() {
+        endAll(
+                append -> append.term != 0,
+                _ -> new AppendResult.Unknown("the leader's disk hangs"));
+    }
+
     public void tick(long nowNanos) {
         endAll(
                 append ->

@@ -10,7 +10,9 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Roles;
 import org.apache.ratis.server.impl.VotingRules;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
@@ -24,6 +26,9 @@ public final class VoteService {
     private static final Logger LOG = LoggerFactory.getLogger(VoteService.class);
     private static final String METHOD =
             RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName();
+
+    /// Marks the reply of a voter that is unfit to lead. Ratis and older servers ignore the field.
+    private static final int UNFIT_FIELD = 70;
 
     private final Supplier<RaftServer> server;
     private final Consumer<RaftGroupId> awaitLeases;
@@ -50,12 +55,23 @@ public final class VoteService {
         return (ServerCallHandler<Q, A>) votes;
     }
 
+    public static boolean isFit(RequestVoteReplyProto reply) {
+        return !reply.getUnknownFields().hasField(UNFIT_FIELD);
+    }
+
+    private static RequestVoteReplyProto unfit(RequestVoteReplyProto reply) {
+        var field = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+        var fields = UnknownFieldSet.newBuilder().addField(UNFIT_FIELD, field).build();
+        return reply.toBuilder().setUnknownFields(fields).build();
+    }
+
     private void respond(
             RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> responses) {
         RaftGroupId group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
         try {
-            RequestVoteReplyProto reply =
-                    VotingRules.vote(server.get().getDivision(group), request);
+            RaftServer.Division voter = server.get().getDivision(group);
+            RequestVoteReplyProto vote = VotingRules.vote(voter, request);
+            RequestVoteReplyProto reply = Roles.isFit(voter) ? vote : unfit(vote);
             boolean elects = reply.getServerReply().getSuccess() && !request.getPreVote();
             waiting.execute(() -> {
                 if (elects) {

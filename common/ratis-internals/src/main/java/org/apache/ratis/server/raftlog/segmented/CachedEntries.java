@@ -41,6 +41,11 @@ public final class CachedEntries {
         }
     }
 
+    /// The last index, read without the log's lock, whose holder may be waiting for the disk.
+    public static long lastIndex(RaftLog log) {
+        return SharedLog.segments(log).getRaftLogCache().getEndIndex();
+    }
+
     /// Whether the entries from `first` to `last`, cached or not, are larger than `bytes` together.
     public static boolean exceed(RaftLog log, long first, long last, long bytes) {
         SegmentedRaftLogCache cache = SharedLog.segments(log).getRaftLogCache();

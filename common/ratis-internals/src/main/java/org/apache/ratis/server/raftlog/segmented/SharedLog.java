@@ -10,14 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.metrics.RaftLogMetrics;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
-import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -89,9 +87,9 @@ public final class SharedLog implements RaftLog {
     }
 
     /// The caller must exclude concurrent appends.
-    public void append(long term, StateMachineLogEntryProto entry) {
+    public void append(long term, LogEntryProto.Builder entry) {
         try (AutoCloseableLock _ = log.writeLock()) {
-            var _ = log.appendEntry(LogProtoUtils.toLogEntryProto(entry, term, log.getNextIndex()));
+            var _ = log.appendEntry(entry.setTerm(term).setIndex(log.getNextIndex()).build());
         }
     }
 
