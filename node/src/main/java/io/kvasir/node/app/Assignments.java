@@ -44,6 +44,10 @@ public final class Assignments {
 
     private final NodeRecords directory;
     private final LongSupplier nanoTime;
+
+    /// Orders the writes of the file. Readers never take it, so they do not wait for the disk.
+    private final Object writing = new Object();
+
     private HeartbeatResponse kept;
     private @Nullable HeartbeatResponse fresh;
     private long freshNanos;
@@ -73,13 +77,22 @@ public final class Assignments {
     }
 
     /// Accepts a heartbeat response, unless a response with a higher version came first.
-    synchronized void accept(HeartbeatResponse response) {
+    void accept(HeartbeatResponse response) {
+        synchronized (writing) {
+            if (replace(response)) {
+                directory.write(FILE, response.toByteArray());
+            }
+        }
+    }
+
+    /// @return whether the file is outdated
+    private synchronized boolean replace(HeartbeatResponse response) {
         if (response.getVersion() < kept.getVersion()) {
             LOG.info(
                     "ignoring stale assignments of version {}; the current version is {}",
                     response.getVersion(),
                     kept.getVersion());
-            return;
+            return false;
         }
         boolean changed = !withoutVolatileFields(response).equals(withoutVolatileFields(kept));
         fresh = response;
@@ -87,8 +100,8 @@ public final class Assignments {
         kept = response;
         if (changed) {
             nodes = nodes(response);
-            directory.write(FILE, response.toByteArray());
         }
+        return changed;
     }
 
     /// Leaders are among these, so that a node whose disk hangs can still give leadership away.

@@ -25,7 +25,7 @@ public final class ControlPlaneLink implements AutoCloseable {
     private final InstantSource wallClock;
     private final TimeSource time;
     private boolean reachable = true;
-    private boolean rejected;
+    private volatile boolean rejected;
 
     public ControlPlaneLink(List<String> controlPlanes, InstantSource wallClock, Network network) {
         this.wallClock = wallClock;

@@ -146,8 +146,12 @@ final class DelayProbes {
 
     /// The mean time of a sync, or the age of one that hangs.
     synchronized long syncNanos() {
-        long now = nanos.getAsLong();
-        return Math.max(syncs.last, now - Objects.requireNonNullElse(syncingSinceNanos, now));
+        return Math.max(syncs.last, stalledNanos());
+    }
+
+    /// The age of the running sync; 0 if there is none.
+    synchronized long stalledNanos() {
+        return syncingSinceNanos == null ? 0 : nanos.getAsLong() - syncingSinceNanos;
     }
 
     synchronized long pauseNanos() {

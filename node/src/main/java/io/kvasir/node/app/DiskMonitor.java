@@ -21,13 +21,15 @@ final class DiskMonitor implements LocalDisk {
 
     private final DiskSpace disk;
     private final Ballast ballast;
+    private final DelayProbes probes;
     private volatile DiskReserve reserve;
     private volatile DiskPressure pressure = DiskPressure.NONE;
     private volatile boolean mayFlush;
     private DiskPressure sampled = DiskPressure.NONE;
 
     /// On a full disk, releases half of the ballast so that the node can start.
-    DiskMonitor(DiskSpace disk, Path directory) {
+    DiskMonitor(DiskSpace disk, Path directory, DelayProbes probes) {
+        this.probes = probes;
         this.disk = disk;
         ballast = new Ballast(directory);
         reserve = DiskReserve.of(disk.totalBytes());
@@ -66,6 +68,11 @@ final class DiskMonitor implements LocalDisk {
     @Override
     public boolean mayFlush() {
         return mayFlush;
+    }
+
+    @Override
+    public long stalledNanos() {
+        return probes.stalledNanos();
     }
 
     private DiskPressure measure() {

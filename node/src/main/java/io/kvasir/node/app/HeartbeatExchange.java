@@ -10,7 +10,13 @@ import io.kvasir.node.scrub.Scrubber;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
+import io.kvasir.proto.internal.v1.NodeDelays;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The content of a node's heartbeats. It builds a report from the node's components, and hands the
 /// control plane's response to them.
@@ -26,6 +32,12 @@ public final class HeartbeatExchange {
 
     /// Adds what the node reports about its process and its disk.
     private final Consumer<HeartbeatRequest.Builder> diagnostics;
+
+    /// Held for a call to the control plane, and never while waiting for the disk.
+    private final ReentrantLock calling = new ReentrantLock();
+
+    private @Nullable HeartbeatRequest last;
+    private long lastNanos;
 
     public HeartbeatExchange(
             Node node,
@@ -48,9 +60,47 @@ public final class HeartbeatExchange {
         this.diagnostics = diagnostics;
     }
 
+    /// Exchanges a regular heartbeat, whose report and assignments may wait for the disk.
     public void reportTo(ControlPlaneLink link) {
+        HeartbeatRequest.Builder report = report(link.isRejected());
         long sentNanos = link.nanoTime();
-        link.report(report(link.isRejected())).ifPresent(response -> accept(response, sentNanos));
+        Optional<HeartbeatResponse> response;
+        calling.lock();
+        try {
+            last = report.build();
+            response = link.report(report);
+            lastNanos = link.nanoTime();
+        } finally {
+            calling.unlock();
+        }
+        response.ifPresent(received -> accept(received, sentNanos));
+    }
+
+    /// Exchanges a heartbeat that needs no disk, if the regular one is overdue. Its assignments are
+    /// ignored, because it may have observed a round of actions halfway.
+    void reportIfOverdue(ControlPlaneLink link, Duration overdue, Supplier<NodeDelays> delays) {
+        calling.lock();
+        try {
+            long sentNanos = link.nanoTime();
+            if (last == null || last.hasInventory() || sentNanos - lastNanos < overdue.toNanos()) {
+                return;
+            }
+            ReplicaId self = new ReplicaId(node.id(), node.storageId());
+            HeartbeatRequest.Builder report =
+                    last.toBuilder()
+                            .clearReplicas()
+                            .addAllReplicas(Reports.interim(replicas, self, last.getReplicasList()))
+                            .clearUses()
+                            .addAllUses(capacity.report())
+                            .clearHotKeys()
+                            .setDelays(delays.get());
+            membership.report(report);
+            link.report(report)
+                    .filter(response -> response.getCluster() == report.getCluster())
+                    .ifPresent(response -> acceptInMemory(response, sentNanos));
+        } finally {
+            calling.unlock();
+        }
     }
 
     private HeartbeatRequest.Builder report(boolean withInventory) {
@@ -76,11 +126,15 @@ public final class HeartbeatExchange {
         return report;
     }
 
+    private void acceptInMemory(HeartbeatResponse response, long sentNanos) {
+        clusterClock.update(response.getNowMs(), response.getNowLagMsMax(), sentNanos);
+        capacity.accept(response.getSharesList());
+    }
+
     /// @param sentNanos when the heartbeat was sent
     void accept(HeartbeatResponse response, long sentNanos) {
         if (membership.isOwn(response)) {
-            clusterClock.update(response.getNowMs(), response.getNowLagMsMax(), sentNanos);
-            capacity.accept(response.getSharesList());
+            acceptInMemory(response, sentNanos);
             assignments.accept(response.toBuilder().clearShares().clearScrubs().build());
             scrubber.lead(response.getScrubsMap());
         }

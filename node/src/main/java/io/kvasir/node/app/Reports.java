@@ -27,10 +27,14 @@ import io.kvasir.proto.internal.v1.TableRulesReport;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,14 +54,55 @@ final class Reports {
         return actual;
     }
 
+    /// Reports that may wait for the disk.
+    ///
     /// @param nowMs the cluster time, which timestamps changes
     /// @param detailed whether to add the details for recovery to all reports
     static List<ReplicaReport> wire(
             Replicas replicas, ReplicaId self, IndexFeeder indexes, long nowMs, boolean detailed) {
+        return all(replicas, replica -> measured(replica, self, indexes, nowMs, detailed));
+    }
+
+    /// Reports that need no disk, because they repeat the sizes of earlier ones.
+    static List<ReplicaReport> interim(
+            Replicas replicas, ReplicaId self, List<ReplicaReport> earlier) {
+        Map<Long, ReplicaReport> known = new HashMap<>();
+        earlier.forEach(each -> known.put(each.getPartition(), each));
+        return all(
+                replicas,
+                replica -> {
+                    ReplicaReport.Builder report =
+                            inMemory(replica, replica.status(), replica.state(), self);
+                    ReplicaReport last = known.get(report.getPartition());
+                    return (last == null || last.getEpoch() != report.getEpoch()
+                                    ? report.clearLoadSettled()
+                                    : withSizesOf(last, report))
+                            .build();
+                });
+    }
+
+    private static ReplicaReport.Builder withSizesOf(
+            ReplicaReport last, ReplicaReport.Builder report) {
+        Map<Integer, TableRulesReport> tables = new HashMap<>();
+        last.getRulesList().forEach(each -> tables.put(each.getKeyspace(), each));
+        for (TableRulesReport.Builder table : report.getRulesBuilderList()) {
+            TableRulesReport sizes = tables.get(table.getKeyspace());
+            if (sizes != null) {
+                table.mergeFrom(sizes.toBuilder().clearVersion().clearSettled().build());
+            }
+        }
+        if (last.hasCounts() && report.getMembersCount() > 0) {
+            report.setCounts(last.getCounts());
+        }
+        return report.setStoredBytes(last.getStoredBytes()).setChangeBytes(last.getChangeBytes());
+    }
+
+    private static List<ReplicaReport> all(
+            Replicas replicas, Function<Replica, ReplicaReport> report) {
         List<ReplicaReport> reports = new ArrayList<>();
         for (Replica replica : replicas.all()) {
             try {
-                reports.add(wire(replica, self, indexes, nowMs, detailed));
+                reports.add(report.apply(replica));
             } catch (StoreClosedException e) {
                 LOG.debug("partition {} was removed during a report", replica.partition());
             }
@@ -72,11 +117,32 @@ final class Reports {
         return reports;
     }
 
-    private static ReplicaReport wire(
+    private static ReplicaReport measured(
             Replica replica, ReplicaId self, IndexFeeder indexes, long nowMs, boolean detailed) {
         // In this order, a ready leader's state has all entries of earlier terms.
         ReplicaStatus status = replica.status();
         PartitionState state = replica.state();
+        ReplicaReport.Builder report =
+                inMemory(replica, status, state, self)
+                        .setStoredBytes(replica.storedBytes())
+                        .setChangeBytes(replica.changeBytes());
+        if (detailed || RecoveryReports.isLeaderless(status)) {
+            report.setDetail(RecoveryReports.detail(state, status, replica.log().lastPosition()));
+        }
+        for (TableRulesReport.Builder table : report.getRulesBuilderList()) {
+            TableRules rules =
+                    Objects.requireNonNull(state.tables().rules().get(table.getKeyspace()));
+            addSizes(table.addAllIndexLags(lags(replica, rules, indexes, nowMs)), replica, rules);
+        }
+        if (report.getMembersCount() > 0 && state.tables().counted()) {
+            report.setCounts(counts(replica));
+        }
+        return report.build();
+    }
+
+    /// Must not touch the disk, or take a lock whose holder does.
+    private static ReplicaReport.Builder inMemory(
+            Replica replica, ReplicaStatus status, PartitionState state, ReplicaId self) {
         ReplicaReport.Builder report =
                 ReplicaReport.newBuilder()
                         .setPartition(state.partition().value())
@@ -89,8 +155,6 @@ final class Reports {
                         .setTerm(status.leadership().term())
                         .setAppliedIndex(state.applied().index())
                         .setCommitIndex(status.commitIndex())
-                        .setStoredBytes(replica.storedBytes())
-                        .setChangeBytes(replica.changeBytes())
                         .setCopiedBytes(replica.copiedBytes())
                         .addAllDroppedKeyspaces(state.droppedKeyspaces());
         switch (state.merging().orElse(null)) {
@@ -100,9 +164,7 @@ final class Reports {
             case Merging.Receiving receiving -> report.setCopiedBytes(receiving.bytes());
             case null -> {}
         }
-        if (detailed || RecoveryReports.isLeaderless(status)) {
-            report.setDetail(RecoveryReports.detail(state, status, replica.log().lastPosition()));
-        }
+
         // A leader that has not committed in its term does not know the committed membership.
         if (status.role() == ReplicaStatus.Role.LEADER && status.leadership().ready()) {
             report.setReadUnits(replica.load().readRate())
@@ -115,13 +177,13 @@ final class Reports {
                     .forEach((keyspace, rules) -> {
                         if (rules.isOrdered()) {
                             report.addRules(
-                                    rules(replica, keyspace, rules)
-                                            .addAllIndexLags(lags(replica, rules, indexes, nowMs)));
+                                    TableRulesReport.newBuilder()
+                                            .setKeyspace(keyspace)
+                                            .setVersion(rules.version())
+                                            .setSettled(rules.isSettled()));
                         }
                     });
-            if (state.tables().counted()) {
-                report.setCounts(counts(replica));
-            }
+
             for (Member member : status.members()) {
                 ReplicaId id = member.replica();
                 report.addMembers(id.toString());
@@ -130,16 +192,13 @@ final class Reports {
                 }
             }
         }
-        return report.build();
+        return report;
     }
 
-    private static TableRulesReport.Builder rules(Replica replica, int table, TableRules rules) {
-        TableRulesReport.Builder report =
-                TableRulesReport.newBuilder()
-                        .setKeyspace(table)
-                        .setVersion(rules.version())
-                        .setSettled(rules.isSettled())
-                        .addAllLocalIndexSizes(localSizes(replica, table));
+    private static void addSizes(
+            TableRulesReport.Builder report, Replica replica, TableRules rules) {
+        int table = report.getKeyspace();
+        report.addAllLocalIndexSizes(localSizes(replica, table));
         var count = replica.counts().get(table);
         long bytes = count == null ? 0 : Math.max(0, count.bytes());
         for (FeedProgress feed : rules.feeds()) {
@@ -149,7 +208,6 @@ final class Reports {
                             range -> replica.store().storedBytes(Splits.items(range)));
             report.putBackfilledBytes(feed.index().value(), Math.round(share * bytes));
         }
-        return report;
     }
 
     private static int openShards(PartitionState state) {

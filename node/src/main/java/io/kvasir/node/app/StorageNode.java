@@ -198,7 +198,7 @@ public final class StorageNode implements AutoCloseable {
             tls = parts.add(ServerTls.start(config.tls(), Role.MEMBER, config.bind(), registry));
             inspection = new InspectionService("node", config.id().value(), registry);
             raftMetrics = new RaftMetrics(registry);
-            diskMonitor = new DiskMonitor(disk, config.data());
+            diskMonitor = new DiskMonitor(disk, config.data(), probes);
             RocksNodeStore rocks =
                     parts.add(RocksNodeStore.open(directory.store(), memory(config, hooks), disk));
             assignments = new Assignments(directory, System::nanoTime);
@@ -325,6 +325,11 @@ public final class StorageNode implements AutoCloseable {
                                 config.controlPlanes(),
                                 hooks.wallClock(),
                                 RoutingCore.ownNetwork("control-plane-timer", tls.credentials())));
+        Duration pause = config.timing().heartbeat();
+        threads.every(
+                threads.loop("interim-heartbeat-"),
+                pause,
+                () -> exchange.reportIfOverdue(link, pause.plusSeconds(1), this::delays));
         return () -> exchange.reportTo(link);
     }
 

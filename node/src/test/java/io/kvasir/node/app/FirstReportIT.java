@@ -63,13 +63,13 @@ class FirstReportIT {
                 await().atMost(Duration.ofMinutes(1))
                         .until(() -> link.report(HeartbeatRequest.newBuilder()).isPresent());
             }
-            try (StorageNode node = StorageNode.start(config(address))) {
+            try (StorageNode node = StorageNode.start(config(directory, address))) {
                 assertThat(responded).as("%s serves after the answer", node.id()).isTrue();
             }
         }
     }
 
-    private NodeConfig config(String controlPlane) {
+    static NodeConfig config(Path directory, String controlPlane) {
         return new NodeConfig(
                 new NodeId("n1"),
                 "127.0.0.1",
