@@ -12,14 +12,20 @@ import java.util.Optional;
 /// @param account the twelve-digit account in table ARNs
 /// @param credentials a file with one access key id and secret per line; if absent, any credentials
 ///   are accepted
+/// @param strictArns whether ARNs of unknown regions and other accounts are rejected
 public record DynamoDbConfig(
-        String region, String account, Optional<Path> credentials, Emulation emulation) {
+        String region,
+        String account,
+        Optional<Path> credentials,
+        Emulation emulation,
+        boolean strictArns) {
     public static final DynamoDbConfig DEFAULT =
             new DynamoDbConfig(
                     TableArn.DEFAULT.region(),
                     TableArn.DEFAULT.account(),
                     Optional.empty(),
-                    Emulation.NONE);
+                    Emulation.NONE,
+                    false);
 
     static DynamoDbConfig from(Settings settings) {
         String credentials = settings.text("dynamodb-credentials", "");
@@ -29,7 +35,8 @@ public record DynamoDbConfig(
                 credentials.isEmpty() ? Optional.empty() : Optional.of(Path.of(credentials)),
                 new Emulation(
                         settings.flag("dynamodb-isolate", false),
-                        settings.flag("dynamodb-lenient", false)));
+                        settings.flag("dynamodb-lenient", false)),
+                settings.flag("strict-arns", DEFAULT.strictArns()));
     }
 
     TableArn arn() {

@@ -21,6 +21,7 @@ import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.DynamoDbEndpoint;
 import io.kvasir.router.dynamodb.TracedEndpoint;
 import io.kvasir.router.dynamodb.UnknownMembers;
+import io.kvasir.router.dynamodb.operation.ArnScope;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.grpc.AccessInterceptor;
 import io.kvasir.router.grpc.CacheService;
@@ -142,7 +143,10 @@ public final class Router implements AutoCloseable {
                     core.tables(),
                     streams,
                     jobs.features(),
-                    config.dynamodb().arn(),
+                    new ArnScope(
+                            config.dynamodb().arn(),
+                            jobs.features().regions().linked(),
+                            config.dynamodb().strictArns()),
                     config.requestTimeout(),
                     Clock.systemUTC(),
                     config.dynamodb().emulation(),

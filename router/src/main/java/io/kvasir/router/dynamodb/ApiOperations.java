@@ -8,6 +8,7 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.ApiOperation;
+import io.kvasir.router.dynamodb.operation.ArnScope;
 import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Emulation;
@@ -108,7 +109,7 @@ public final class ApiOperations {
                 tables,
                 streams,
                 features,
-                arn,
+                new ArnScope(arn, Set.of(), false),
                 timeout,
                 clock,
                 Emulation.NONE,
@@ -120,12 +121,13 @@ public final class ApiOperations {
             TableAdmin tables,
             ChangeStreams streams,
             Features features,
-            TableArn arn,
+            ArnScope scope,
             Duration timeout,
             InstantSource clock,
             Emulation emulation,
             UnknownMembers unknown) {
-        Core core = new Core(items, tables, streams, timeout, emulation);
+        Core core = new Core(items, tables, streams, timeout, emulation, scope);
+        TableArn arn = scope.here();
         var replicas =
                 new ReplicaUpdates(core, features.regions(), features.strong(), arn.region());
         List<ApiOperation> all = new ArrayList<>();
@@ -178,6 +180,7 @@ public final class ApiOperations {
                         calls -> calls.authorizeStrongReplica(operation, request, call, guard));
             }
         }
+        regional.ifPresent(calls -> calls.requireLocal(request, call));
         return operation.handler().handle(request, call);
     }
 

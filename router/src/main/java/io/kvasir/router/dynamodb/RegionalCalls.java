@@ -68,6 +68,7 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                                 call.region().get(),
                                 () -> replica(table, operation, request, call, guard)));
             }
+            core.requireScope(call, request, call.region().get());
             return Optional.of(
                     send(table, call, operation.name(), new String(body.array(), UTF_8)));
         } catch (DynamoDbException e) {
@@ -76,6 +77,11 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
             }
             throw e;
         }
+    }
+
+    /// Checks the ARNs of a call that is not forwarded.
+    void requireLocal(Structure request, Call call) {
+        core.requireScope(call, request, local);
     }
 
     /// Reads the replica that a call is for.

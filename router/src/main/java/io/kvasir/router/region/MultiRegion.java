@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
@@ -67,6 +68,11 @@ public final class MultiRegion implements AutoCloseable {
         if (file.isPresent()) {
             parts.add(new RegionJobs(region, core.cache(), runner, registry));
         }
+    }
+
+    /// The other regions of the `regions` setting.
+    public Set<String> linked() {
+        return Set.copyOf(peers.keySet());
     }
 
     public GlobalTables tables() {

@@ -6,6 +6,7 @@ import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.auth.Authenticator;
+import io.kvasir.router.dynamodb.operation.ArnScope;
 import io.kvasir.router.dynamodb.operation.Emulation;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.http.HttpServer;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
@@ -81,6 +83,18 @@ final class LocalEndpoint implements AutoCloseable {
             Function<TableAdmin, Optional<AccessControl>> accessControl,
             Emulation emulation,
             UnknownMembers unknown) {
+        this(accessControl, emulation, unknown, new ArnScope(TableArn.DEFAULT, Set.of(), false));
+    }
+
+    LocalEndpoint(ArnScope scope) {
+        this(_ -> Optional.empty(), Emulation.NONE, new UnknownMembers(_ -> {}), scope);
+    }
+
+    private LocalEndpoint(
+            Function<TableAdmin, Optional<AccessControl>> accessControl,
+            Emulation emulation,
+            UnknownMembers unknown,
+            ArnScope scope) {
         Optional<AccessControl> access = accessControl.apply(cluster);
         server =
                 NettyHttpServer.start(
@@ -97,7 +111,7 @@ final class LocalEndpoint implements AutoCloseable {
                                         cluster,
                                         cluster.streams(),
                                         FEATURES,
-                                        TableArn.DEFAULT,
+                                        scope,
                                         Duration.ofSeconds(10),
                                         () -> Instant.now().plus(later),
                                         emulation,

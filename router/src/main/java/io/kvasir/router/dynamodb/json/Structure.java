@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,26 @@ public final class Structure {
     /// The first few members that the shape does not declare.
     public List<String> unknownMembers() {
         return unknown;
+    }
+
+    /// Visits the texts that [#replaceTexts] would replace.
+    public void forEachText(BiConsumer<String, String> visitor) {
+        members.forEach((member, value) -> visit(member, value, visitor));
+    }
+
+    private static void visit(
+            String member, @Nullable Object value, BiConsumer<String, String> visitor) {
+        switch (value) {
+            case String text -> visitor.accept(member, text);
+            case List<?> list -> list.forEach(each -> visit(member, each, visitor));
+            case Map<?, ?> map ->
+                    map.forEach((key, each) -> {
+                        visit(member, key, visitor);
+                        visit(member, each, visitor);
+                    });
+            case Structure inner -> inner.forEachText(visitor);
+            case null, default -> {}
+        }
     }
 
     /// Replaces strings and map keys at any depth, but not within attribute values.

@@ -13,6 +13,7 @@ import io.kvasir.proto.ExpressionCache;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.error.ErrorMapping;
+import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.validation.ExpressionCheck;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
@@ -40,6 +41,7 @@ public final class Core {
     private final ChangeStreams streams;
     private final Duration timeout;
     private final Emulation emulation;
+    private final ArnScope scope;
     private final ExpressionCheck expressions = new ExpressionCheck(new ExpressionCache());
 
     public Core(
@@ -47,12 +49,14 @@ public final class Core {
             TableAdmin tables,
             ChangeStreams streams,
             Duration timeout,
-            Emulation emulation) {
+            Emulation emulation,
+            ArnScope scope) {
         this.items = items;
         this.tables = tables;
         this.streams = streams;
         this.timeout = timeout;
         this.emulation = emulation;
+        this.scope = scope;
     }
 
     public DataPlane items() {
@@ -69,6 +73,16 @@ public final class Core {
 
     public Emulation emulation() {
         return emulation;
+    }
+
+    /// Rejects a request whose ARNs do not belong to the region that will execute it.
+    public void requireScope(Call call, Structure request, String region) {
+        scope.require(request, region, call, tables);
+    }
+
+    /// Rejects an ARN that does not belong to this region.
+    public void requireScope(Call call, String arn) {
+        scope.require(arn, scope.here().region(), call, tables);
     }
 
     public Namespace namespace(Call call) {
@@ -224,7 +238,7 @@ public final class Core {
                 call.isGone());
     }
 
-    /// Parses a table name or ARN that has passed the shape's constraints.
+    /// Parses a table name or ARN that has passed the shape's constraints and [ArnScope].
     ///
     /// @throws DynamoDbException ValidationException if the name is too short, or the ARN is not a
     ///   table's

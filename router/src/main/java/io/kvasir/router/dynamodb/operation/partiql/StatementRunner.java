@@ -60,7 +60,9 @@ final class StatementRunner {
 
     /// The table that the statement names.
     static Table table(Core core, Call call, Statement statement) {
-        TableName name = name(core.namespace(call).stored(statement.table()));
+        String stored = core.namespace(call).stored(statement.table());
+        TableName name = name(stored);
+        core.requireScope(call, stored);
         try {
             return call.guard().authorize(statement, name, () -> core.serving(call, name));
         } catch (RequestFailedException e) {
