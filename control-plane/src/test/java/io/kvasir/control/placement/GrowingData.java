@@ -57,7 +57,7 @@ final class GrowingData {
     private long nowNanos = Duration.ofHours(1).toNanos();
     private double bytes;
 
-    /// @param splitBytes the `split-size` setting; `Long.MAX_VALUE` if unset
+    /// @param splitBytes the `split-size` setting
     GrowingData(int size, long splitBytes) {
         limits =
                 new PlacementLimits(
@@ -89,6 +89,18 @@ final class GrowingData {
         // For an hour, a partition may not return to a node that it has left.
         nowNanos += Duration.ofDays(1).toNanos();
         settle();
+    }
+
+    /// Grows the table, and plans for some minutes.
+    void growTo(double total, int minutes) {
+        bytes = total;
+        for (int i = 0; i < minutes; i++) {
+            step();
+        }
+    }
+
+    double largest() {
+        return most(state.partitions().values().stream().map(this::bytesOf).toList());
     }
 
     int partitions() {
@@ -135,7 +147,11 @@ final class GrowingData {
     private void settle() {
         for (int round = 0; round < ROUNDS_MAX; round++) {
             if (step().actions().isEmpty()) {
-                return;
+                // The longest pause between large splits.
+                nowNanos += Duration.ofHours(1).toNanos();
+                if (step().actions().isEmpty()) {
+                    return;
+                }
             }
         }
         throw new AssertionError("not at rest after " + ROUNDS_MAX + " rounds");

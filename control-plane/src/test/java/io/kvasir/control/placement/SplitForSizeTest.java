@@ -2,6 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.placement.plan.ElasticLimits;
 import java.time.Duration;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -16,14 +17,28 @@ class SplitForSizeTest {
     /// More does not fit.
     private static final double OF_ONE_NODE_MAX = 40 * TB;
 
-    private static final long NOT_SET = Long.MAX_VALUE;
+    private static final long UNBOUNDED = Long.MAX_VALUE;
 
     /// The default `copy-rate`.
     private static final double BYTES_PER_SECOND = 64 << 20;
 
     @Test
-    void doesNotSplitForSizeIfEveryNodeHoldsAllData() {
-        GrowingData data = new GrowingData(3, NOT_SET);
+    void splitsAnOversizedPartitionGraduallyDownToTheDefaultBound() {
+        GrowingData data = new GrowingData(3, ElasticLimits.DEFAULT.splitBytes());
+
+        data.growTo(TB, 30);
+        assertThat(data.partitions()).isEqualTo(2);
+        data.growTo(TB, 90);
+        assertThat(data.partitions()).isEqualTo(4);
+        assertThat(data.largest()).isEqualTo(TB / 4);
+
+        data.growTo(TB);
+        assertThat(data.largest()).isEqualTo(8 * GB);
+    }
+
+    @Test
+    void doesNotSplitBelowTheBoundIfEveryNodeHoldsAllData() {
+        GrowingData data = new GrowingData(3, UNBOUNDED);
         data.growTo(10 * TB);
         assertThat(data.partitions()).isOne();
     }
@@ -37,7 +52,7 @@ class SplitForSizeTest {
 
     @Test
     void largerClusterSplitsEnoughToBalanceDisks() {
-        GrowingData data = new GrowingData(20, NOT_SET);
+        GrowingData data = new GrowingData(20, UNBOUNDED);
         data.growTo(8 * GB);
         assertThat(data.partitions()).as("what is quickly copied whole").isOne();
         data.growTo(5 * TB);
@@ -47,14 +62,14 @@ class SplitForSizeTest {
 
     @Test
     void smallClusterBalancesDisks() {
-        GrowingData data = new GrowingData(4, NOT_SET);
+        GrowingData data = new GrowingData(4, UNBOUNDED);
         data.growTo(TB);
         assertThat(data.fullest()).isLessThan(1.05);
     }
 
     @Test
     void aLostNodeIsRebuiltByManyOthers() {
-        GrowingData data = new GrowingData(20, NOT_SET);
+        GrowingData data = new GrowingData(20, UNBOUNDED);
         data.growTo(100 * TB);
         // It held 15 TB, which take a single node three days.
         assertThat(data.rebuilding(BYTES_PER_SECOND)).isLessThan(Duration.ofHours(6));
@@ -70,7 +85,7 @@ class SplitForSizeTest {
                 if (size * 3 / nodes > OF_ONE_NODE_MAX) {
                     break;
                 }
-                GrowingData data = new GrowingData(nodes, NOT_SET);
+                GrowingData data = new GrowingData(nodes, UNBOUNDED);
                 data.growTo(size);
                 System.out.printf(
                         Locale.ROOT,

@@ -32,7 +32,7 @@ public record ElasticLimits(
             new ElasticLimits(
                     true,
                     true,
-                    Long.MAX_VALUE,
+                    10L << 30,
                     30_000,
                     10_000,
                     Duration.ofSeconds(20),

@@ -15,6 +15,9 @@ import io.kvasir.control.state.SplitEntry;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -24,10 +27,21 @@ import org.jspecify.annotations.Nullable;
 /// The planner for splits of partitions that are too large or too busy, or that warm throughput
 /// calls for. Each node splits one partition at a time.
 public final class SplitPlanner {
+    /// After a split, its nodes get one `split-settle` for each such amount in a half, to recount
+    /// the items and delete the other half's TTL records. A further split would inherit those
+    /// records.
+    private static final long SETTLED_BYTES = SplitSize.BYTES_MIN / 4;
+
+    private static final long SETTLE_PERIODS_MAX = 180;
+
     private final Overview overview;
     private final ElasticLimits limits;
     private final Plan.Draft draft;
     private final Set<NodeId> splitting = new TreeSet<>();
+
+    /// The nodes with a replica of a large partition that is being split, or has just been.
+    private final Set<NodeId> settling = new TreeSet<>();
+
     private final double idlestCpuLoad;
     private final Saturation saturation;
     private final long bytesMax;
@@ -54,12 +68,39 @@ public final class SplitPlanner {
                     .group(split.parent())
                     .ifPresent(group -> planner.splitting.add(group.leader()));
         }
+        List<PartitionView> ordered = new ArrayList<>();
+        List<PartitionView> oversized = new ArrayList<>();
         for (PartitionView seen : overview.partitions()) {
+            (seen.storedBytes() < bytesMax ? ordered : oversized).add(seen);
+            if (planner.isSettling(seen)) {
+                planner.occupy(seen.entry());
+            }
+        }
+        oversized.sort(Comparator.comparingLong(PartitionView::storedBytes).reversed());
+        ordered.addAll(oversized);
+        for (PartitionView seen : ordered) {
             if (draft.isFull()) {
                 return;
             }
             planner.consider(seen);
         }
+    }
+
+    private boolean isSettling(PartitionView seen) {
+        long periods = Math.min(seen.storedBytes() / SETTLED_BYTES, SETTLE_PERIODS_MAX);
+        return periods > 0
+                && (isFresh(seen.entry(), periods)
+                        || overview.snapshot().state().split(seen.entry().id()).isPresent());
+    }
+
+    private boolean isFresh(PartitionEntry entry, long periods) {
+        // The timestamp comes from an earlier leader's clock, which may have been ahead.
+        Duration age = Duration.between(entry.rangeSince(), overview.snapshot().now()).abs();
+        return age.compareTo(limits.splitSettle().multipliedBy(periods)) < 0;
+    }
+
+    private void occupy(PartitionEntry entry) {
+        entry.replicas().forEach(replica -> settling.add(replica.node()));
     }
 
     private void consider(PartitionView seen) {
@@ -92,6 +133,7 @@ public final class SplitPlanner {
         }
         splitting.add(group.leader());
         capacity.take(entry);
+        occupy(entry);
         draft.add(
                 new PlannedCommand(
                         new Command.SplitPartition(
@@ -169,16 +211,20 @@ public final class SplitPlanner {
                     "no node has spare CPU: the idlest machine is %.0f%% busy",
                     100 * idlestCpuLoad);
         }
-        // The timestamp comes from an earlier leader's clock, which may have been ahead.
-        Duration settled =
-                Duration.between(seen.entry().rangeSince(), overview.snapshot().now()).abs();
-        if (settled.compareTo(limits.splitSettle()) < 0) {
+        if (isFresh(seen.entry(), 1)) {
             return "its range changed less than "
                     + limits.splitSettle().toSeconds()
                     + " s ago, so its statistics are stale";
         }
         if (splitting.contains(group.leader())) {
             return "node " + group.leader() + " is splitting another partition";
+        }
+
+        if (!cause.byLoad()
+                && leader.storedBytes() >= SplitSize.BYTES_MIN
+                && seen.entry().replicas().stream()
+                        .anyMatch(each -> settling.contains(each.node()))) {
+            return "one of its nodes is cleaning up after another large split";
         }
         return seen.isSettled()
                 ? capacity.obstacle(seen.entry()).orElse(null)

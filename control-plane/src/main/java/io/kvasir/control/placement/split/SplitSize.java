@@ -4,9 +4,8 @@ import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.placement.plan.PlacementLimits;
 
-/// The size threshold for splits: small enough to balance disks and no smaller, since each
-/// partition has its own log and messages. If every node holds all data, splits cannot improve disk
-/// balance.
+/// The size threshold for splits: `split-size`, or less if that is too coarse to balance disks. If
+/// every node holds all data, splits cannot improve disk balance.
 public final class SplitSize {
     /// Partitions per node's data, so that nodes differ by only a few percent.
     static final int PIECES_PER_NODE = 16;
