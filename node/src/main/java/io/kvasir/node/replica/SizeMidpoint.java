@@ -6,11 +6,12 @@ import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A search for the key that splits a range's stored bytes roughly in half.
 public final class SizeMidpoint {
@@ -18,19 +19,25 @@ public final class SizeMidpoint {
     static final long SCANNED_BYTES_MAX = 8L << 20;
 
     private static final int SAMPLES_MAX = 4096;
-    private static final int NUMBER_BYTES = 40;
-    private static final int HALVINGS_MAX = 8 * NUMBER_BYTES;
+    private static final int HALVINGS_MAX = 512;
     private static final int NEAR_ENOUGH = 32;
 
     private SizeMidpoint() {}
 
     /// @return a stored key that is not the first in the range; empty if there is none
     public static Optional<Bytes> of(PartitionStore store, KeyRange range) {
-        KeyRange items = Space.ITEM.range(range);
+        Bytes first = edge(store, Space.ITEM.range(range), Direction.FORWARD);
+        Bytes last = edge(store, Space.ITEM.range(range), Direction.BACKWARD);
+        if (first == null || last == null || first.compareTo(last) >= 0) {
+            return Optional.empty();
+        }
+        KeyRange items = new KeyRange(first, last.successor());
         long bytes = store.storedBytes(items);
         Optional<Bytes> found =
-                bytes > SCANNED_BYTES_MAX ? estimated(store, items, bytes) : Optional.empty();
-        return found.or(() -> counted(store, items)).map(Space::inner);
+                bytes > SCANNED_BYTES_MAX
+                        ? Optional.of(estimated(store, first, last, bytes))
+                        : counted(store, items);
+        return found.map(Space::inner);
     }
 
     /// Scans the range, halving the sampling rate whenever the sample is full.
@@ -72,55 +79,53 @@ public final class SizeMidpoint {
         samples.addAll(kept);
     }
 
-    /// Bisects the key space, treating keys as numbers, until about half of the bytes lie below.
-    private static Optional<Bytes> estimated(PartitionStore store, KeyRange items, long bytes) {
-        Bytes end = items.end();
-        if (end == null) {
-            throw new IllegalStateException("the key range must have an end");
-        }
-        BigInteger low = number(items.start());
-        BigInteger high = number(end);
-        for (int i = 0; i < HALVINGS_MAX; i++) {
-            BigInteger middle = low.add(high).shiftRight(1);
-            Bytes at = key(middle);
-            if (at.compareTo(items.start()) <= 0 || at.compareTo(end) >= 0) {
-                return Optional.empty();
-            }
-            long below = store.storedBytes(new KeyRange(items.start(), at));
+    /// Bisects until about half of the bytes lie below. The bounds are always stored keys, so the
+    /// number of steps does not depend on the length of a common prefix.
+    private static Bytes estimated(PartitionStore store, Bytes first, Bytes last, long bytes) {
+        Bytes low = first;
+        Bytes high = last;
+        Bytes cut = last;
+        for (int i = 0; i < HALVINGS_MAX && low.compareTo(high) < 0; i++) {
+            Bytes middle = between(low, high);
+            cut =
+                    Objects.requireNonNullElse(
+                            edge(store, new KeyRange(middle, high.successor()), Direction.FORWARD),
+                            high);
+            long below = store.storedBytes(new KeyRange(first, cut));
             if (Math.abs(below - bytes / 2) <= bytes / NEAR_ENOUGH) {
-                return first(store, new KeyRange(at, end));
+                break;
             }
             if (below < bytes / 2) {
-                low = middle;
+                low = cut;
             } else {
-                high = middle;
+                high =
+                        Objects.requireNonNullElse(
+                                edge(store, new KeyRange(low, middle), Direction.BACKWARD), low);
             }
         }
-        return Optional.empty();
+        return cut;
     }
 
-    private static Optional<Bytes> first(PartitionStore store, KeyRange items) {
+    /// A key above `low` and at most `high`, halfway at the first byte in which they differ.
+    private static Bytes between(Bytes low, Bytes high) {
+        int at = Arrays.mismatch(low.array(), high.array());
+        byte[] middle = Arrays.copyOf(high.array(), at + 1);
+        int lower = at < low.length() ? Byte.toUnsignedInt(low.array()[at]) : -1;
+        middle[at] = (byte) ((lower + Byte.toUnsignedInt(middle[at]) + 1) / 2);
+        return Bytes.ofOwned(middle);
+    }
+
+    /// The first stored key in a direction.
+    private static @Nullable Bytes edge(PartitionStore store, KeyRange items, Direction direction) {
         List<Bytes> found = new ArrayList<>();
         store.scan(
                 items,
-                Direction.FORWARD,
+                direction,
                 Tier.DISK,
                 (key, value) -> {
                     found.add(key);
                     return false;
                 });
-        return found.stream().findFirst();
-    }
-
-    private static BigInteger number(Bytes key) {
-        return new BigInteger(1, Arrays.copyOf(key.array(), NUMBER_BYTES));
-    }
-
-    private static Bytes key(BigInteger number) {
-        byte[] raw = number.toByteArray();
-        byte[] key = new byte[NUMBER_BYTES];
-        int length = Math.min(raw.length, NUMBER_BYTES);
-        System.arraycopy(raw, raw.length - length, key, NUMBER_BYTES - length, length);
-        return Bytes.ofOwned(key);
+        return found.isEmpty() ? null : found.getFirst();
     }
 }
