@@ -65,6 +65,7 @@ public final class ClusterHealth {
         }
         health.checkRegions();
         health.checkStreams();
+        OrphanedData.problem(snapshot).ifPresent(health.problems::add);
         health.noteHeldLevel();
         snapshot.inMaintenance().forEach(health::noteMaintenance);
         health.problems.addAll(reported);
