@@ -92,7 +92,10 @@ class DisasterRecoveryIT {
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(kvasir(1, "cluster recover --apply --map", oldMap))
-                                .contains("has no leader", "[node-2, node-3] have not reported"));
+                                .contains(
+                                        "has no leader",
+                                        "[node-2, node-3] have not reported",
+                                        "key id:S) belongs to no table"));
         kvasir(0, "cluster recover --apply --force --map", oldMap, "--adopt", adoption);
         replacePartitions();
         awaitHealthy();
@@ -163,7 +166,24 @@ class DisasterRecoveryIT {
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(kvasir(1, "cluster recover --apply --map", oldMap))
-                                .contains("keyspace " + later));
+                                .contains("keyspace " + later, "key id:S)"));
+        assertThat(
+                        kvasir(
+                                2,
+                                "cluster recover --map",
+                                oldMap,
+                                "--adopt",
+                                later + "=Later,id:S,value:S"))
+                .contains("its items have the key id:S, not id:S,value:S");
+        assertThat(
+                        kvasir(
+                                0,
+                                "cluster recover --map",
+                                oldMap,
+                                "--map",
+                                dir.resolve("lost-control-plane-1")))
+                .contains("2 tables")
+                .doesNotContain("keyspace");
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(kvasir(0, "cluster recover --apply"))

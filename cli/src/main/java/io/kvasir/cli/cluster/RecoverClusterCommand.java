@@ -18,7 +18,6 @@ import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
-import io.kvasir.routing.map.MapFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -53,10 +52,10 @@ public final class RecoverClusterCommand implements Callable<Integer> {
 
     @Option(
             names = "--map",
-            paramLabel = "FILE",
+            paramLabel = "PATH",
             description =
-                    "A router's map-cache file (default: the map of the router that is called).")
-    private @Nullable Path file;
+                    "An old control plane's data directory, or a router's map-cache file; repeat it for all that survive (default: the map of the router that is called).")
+    private List<Path> paths = new ArrayList<>();
 
     @Option(
             names = "--archive",
@@ -127,19 +126,17 @@ public final class RecoverClusterCommand implements Callable<Integer> {
     }
 
     private Optional<MapUpdate> map() throws IOException {
-        if (archive == null ? cluster != null : file != null) {
+        if (archive == null ? cluster != null : !paths.isEmpty()) {
             throw new InvalidArgumentException(
                     "pass either --map, or --archive with an optional --cluster");
         }
-        if (file != null) {
-            return Optional.of(
-                    new MapFile(file)
-                            .read()
-                            .orElseThrow(() ->
-                                    new InvalidArgumentException(
-                                            "--map '"
-                                                    + file
-                                                    + "' is missing, corrupt or not a map-cache file")));
+        if (!paths.isEmpty()) {
+            List<MapUpdate> maps = new ArrayList<>();
+            for (Path path : paths) {
+                maps.add(
+                        SurvivingMaps.read(path, text -> screen.err().println("warning: " + text)));
+            }
+            return Optional.of(SurvivingMaps.merge(maps));
         }
         return archive == null ? Optional.empty() : Optional.of(archived(archive));
     }

@@ -15,6 +15,7 @@ import java.util.Arrays;
 /// The file with the latest snapshot: magic, format, term, index, state, and an xxh3_64 checksum
 /// over all of them. It is replaced atomically, so a crash leaves the previous snapshot.
 final class SnapshotFile implements SnapshotStore {
+    static final String NAME = "state.snapshot";
     static final int MAGIC = 0x4B564353;
     private static final int FIRST_FORMAT = 1;
 
@@ -30,7 +31,7 @@ final class SnapshotFile implements SnapshotStore {
 
     SnapshotFile(Path directory) {
         this.directory = directory;
-        this.file = directory.resolve("state.snapshot");
+        this.file = directory.resolve(NAME);
     }
 
     /// Reads the snapshot at startup. Syncs the directory first: the log will be truncated up to

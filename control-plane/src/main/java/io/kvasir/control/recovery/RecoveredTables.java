@@ -3,14 +3,17 @@ package io.kvasir.control.recovery;
 import io.kvasir.control.state.StateRecord;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.proto.KeyCandidates;
 import io.kvasir.proto.internal.v1.Assignment;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.ReplicaReport;
+import io.kvasir.proto.internal.v1.StoredKeys;
 import io.kvasir.proto.internal.v1.TableRules;
 import io.kvasir.proto.internal.v1.TableRulesOrder;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.Index;
 import io.kvasir.proto.v1.IndexScope;
+import io.kvasir.proto.v1.KeySchema;
 import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
 import io.kvasir.proto.v1.Table;
@@ -19,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,6 +37,7 @@ final class RecoveredTables {
 
     private final Map<Integer, TableRules> rules = new TreeMap<>();
     private final Map<Integer, Long> items = new TreeMap<>();
+    private final Map<Integer, StoredKeys> sampled = new TreeMap<>();
     private final Set<Integer> dropped = new TreeSet<>();
     private final Set<Integer> owned = new TreeSet<>();
     private final List<StateRecord> records = new ArrayList<>();
@@ -46,12 +51,31 @@ final class RecoveredTables {
         rules.values().forEach(each -> ownIndexes(each.getIndexesList()));
         Map<String, Table> tables = new TreeMap<>();
         for (Table table : request.getMap().getTablesList()) {
+            if (!KeyCandidates.allow(sample(table.getKeyspace()), table.getKeySchema())) {
+                // A deposed control plane can have given the keyspace to a table that never
+                // existed.
+                findings.addRisks(
+                        "table "
+                                + table.getName()
+                                + " of the map is left out: "
+                                + mismatch(table.getKeyspace(), table.getKeySchema()));
+                continue;
+            }
             tables.put(table.getName(), table);
             owned.add(table.getKeyspace());
             ownIndexes(table.getIndexesList());
         }
         new TreeMap<>(request.getAdoptedMap())
-                .forEach((keyspace, wanted) -> adopt(keyspace, wanted, tables, now));
+                .forEach((keyspace, wanted) -> {
+                    adopt(keyspace, wanted, tables, now);
+                    doubt(keyspace)
+                            .ifPresent(reason ->
+                                    findings.addNotes(
+                                            "check the key of table "
+                                                    + wanted.getTable()
+                                                    + ": "
+                                                    + reason));
+                });
         for (Table table : tables.values()) {
             int keyspace = table.getKeyspace();
             records.add(
@@ -83,6 +107,13 @@ final class RecoveredTables {
     }
 
     private void read(HeartbeatRequest heartbeat) {
+        heartbeat
+                .getInventory()
+                .getKeyspacesMap()
+                .forEach((keyspace, keys) -> {
+                    items.putIfAbsent(keyspace, 0L);
+                    sampled.merge(keyspace, keys, KeyCandidates::common);
+                });
         heartbeat.getInventory().getRulesList().forEach(this::addRules);
         for (Assignment assignment :
                 heartbeat.getInventory().getAssignments().getAssignmentsList()) {
@@ -122,20 +153,47 @@ final class RecoveredTables {
                 && !dropped.contains(keyspace);
     }
 
+    private StoredKeys sample(int keyspace) {
+        return sampled.getOrDefault(keyspace, StoredKeys.getDefaultInstance());
+    }
+
+    private String mismatch(int keyspace, KeySchema key) {
+        return "its items have the key "
+                + KeyCandidates.text(sample(keyspace))
+                + ", not "
+                + KeyCandidates.text(key);
+    }
+
+    /// The reason why the items do not determine their key.
+    private Optional<String> doubt(int keyspace) {
+        StoredKeys sample = sample(keyspace);
+        if (sample.getItems() == 0) {
+            return Optional.of("no node has reported an item to compare it with");
+        }
+        return sample.getPartitionKeysCount() > 1 || sample.getSortKeysCount() > 1
+                ? Optional.of("the sampled items allow " + KeyCandidates.text(sample))
+                : Optional.empty();
+    }
+
     private String describe(int keyspace) {
-        List<String> key = rules(keyspace).getKeyAttributesList();
-        return "keyspace %s (%d items%s) belongs to no table of the map; use a newer map, or --adopt it"
+        StoredKeys sample = sample(keyspace);
+        String key =
+                sample.getItems() > 0
+                        ? KeyCandidates.text(sample)
+                        : String.join(",", rules(keyspace).getKeyAttributesList());
+        // Only leaders count items.
+        long count = items.getOrDefault(keyspace, 0L);
+        return "keyspace %s (%s items%s) belongs to no table of the map; pass an old control plane's data directory as --map, or --adopt it"
                 .formatted(
                         new KeyspaceId(keyspace),
-                        items.get(keyspace),
+                        count == 0 && sample.getItems() > 0 ? "some" : count,
                         key.isEmpty() ? "" : ", key " + key);
     }
 
     private void adopt(
             int keyspace, CreateTableRequest wanted, Map<String, Table> tables, Instant now) {
         String subject = "keyspace " + new KeyspaceId(keyspace) + " cannot be adopted: ";
-        // Only leaders report their keyspaces, so any that the cluster can have allocated is
-        // accepted.
+        // Its nodes may be down, so any that the cluster can have allocated is accepted.
         int counter = Integer.reverse(keyspace);
         if (owned.contains(keyspace)
                 || dropped.contains(keyspace)
@@ -153,6 +211,9 @@ final class RecoveredTables {
                         .toList();
         if (!key.isEmpty() && !key.equals(given)) {
             throw new InvalidArgumentException(subject + "its key is " + key + ", not " + given);
+        }
+        if (!KeyCandidates.allow(sample(keyspace), wanted.getKeySchema())) {
+            throw new InvalidArgumentException(subject + mismatch(keyspace, wanted.getKeySchema()));
         }
         Table table =
                 Table.newBuilder()

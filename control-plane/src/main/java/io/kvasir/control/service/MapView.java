@@ -14,7 +14,12 @@ import io.kvasir.proto.v1.MapUpdate;
 import java.util.Optional;
 
 /// The partition map at one moment: the state and the observed leaders.
-record MapView(ClusterState state, Observed observed) {
+public record MapView(ClusterState state, Observed observed) {
+    /// The map of a state, without leaders.
+    public static MapUpdate of(ClusterState state) {
+        return new MapView(state, Observed.since(0)).full();
+    }
+
     Optional<NodeId> leader(PartitionEntry entry) {
         return observed.group(entry.id()).map(GroupReport::leader);
     }

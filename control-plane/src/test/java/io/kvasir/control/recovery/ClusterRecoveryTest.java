@@ -40,6 +40,7 @@ import io.kvasir.proto.internal.v1.MergeOrder;
 import io.kvasir.proto.internal.v1.ReplicaReport;
 import io.kvasir.proto.internal.v1.Seal;
 import io.kvasir.proto.internal.v1.SplitOrder;
+import io.kvasir.proto.internal.v1.StoredKeys;
 import io.kvasir.proto.internal.v1.TableRulesOrder;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.MapUpdate;
@@ -234,6 +235,52 @@ class ClusterRecoveryTest {
                                 NO_TABLES.toBuilder().putAdopted(5, wanted).build(),
                                 holding(replica)))
                 .hasMessageContaining("keyspace 5 cannot be adopted");
+    }
+
+    @Test
+    void checksKeysAgainstTheItemsThatAFollowerHolds() {
+        HeartbeatRequest.Builder follower = heartbeat(0, List.of(whole())).toBuilder();
+        follower.getInventoryBuilder()
+                .putKeyspaces(
+                        KEYSPACE.value(),
+                        StoredKeys.newBuilder()
+                                .setItems(2)
+                                .addPartitionKeys("id:S")
+                                .addSortKeys("at:N")
+                                .build());
+        List<HeartbeatRequest> nodes = List.of(follower.build());
+
+        for (KeySchema wrong :
+                List.of(
+                        KEY,
+                        KeySchema.of("id", KeyType.B, "at", KeyType.N),
+                        KeySchema.of("id", KeyType.S, "on", KeyType.N),
+                        KeySchema.of("at", KeyType.N, "id", KeyType.S))) {
+            assertThatThrownBy(() -> recover(adopting(wrong), nodes))
+                    .hasMessageContaining("its items have the key id:S,at:N, not ");
+        }
+        assertThat(
+                        recover(adopting(KeySchema.of("id", KeyType.S, "at", KeyType.N)), nodes)
+                                .tables())
+                .containsOnlyKeys(NAME);
+        assertThat(
+                        ClusterRecovery.plan(mapOf(withTable()), nodes, NOW)
+                                .findings()
+                                .getRisksList()
+                                .toString())
+                .contains(
+                        "Orders of the map is left out", KEYSPACE + " (some items, key id:S,at:N)");
+    }
+
+    private static RecoverClusterRequest adopting(KeySchema key) {
+        return NO_TABLES.toBuilder()
+                .putAdopted(
+                        KEYSPACE.value(),
+                        CreateTableRequest.newBuilder()
+                                .setTable(NAME.value())
+                                .setKeySchema(ClusterCodec.toWire(key))
+                                .build())
+                .build();
     }
 
     @Test

@@ -29,6 +29,7 @@ public final class HeartbeatExchange {
     private final ClusterClock clusterClock;
     private final ClusterMembership membership;
     private final Assignments assignments;
+    private final KeyspaceSurvey survey;
 
     /// Adds what the node reports about its process and its disk.
     private final Consumer<HeartbeatRequest.Builder> diagnostics;
@@ -57,12 +58,13 @@ public final class HeartbeatExchange {
         this.clusterClock = clusterClock;
         this.membership = membership;
         this.assignments = assignments;
+        this.survey = new KeyspaceSurvey(replicas);
         this.diagnostics = diagnostics;
     }
 
     /// Exchanges a regular heartbeat, whose report and assignments may wait for the disk.
     public void reportTo(ControlPlaneLink link) {
-        HeartbeatRequest.Builder report = report(link.isRejected());
+        HeartbeatRequest.Builder report = report(link);
         long sentNanos = link.nanoTime();
         Optional<HeartbeatResponse> response;
         calling.lock();
@@ -103,7 +105,8 @@ public final class HeartbeatExchange {
         }
     }
 
-    private HeartbeatRequest.Builder report(boolean withInventory) {
+    private HeartbeatRequest.Builder report(ControlPlaneLink link) {
+        boolean withInventory = link.isRejected();
         HeartbeatRequest.Builder report =
                 HeartbeatRequest.newBuilder()
                         .setNode(ClusterCodec.toWire(node))
@@ -121,7 +124,11 @@ public final class HeartbeatExchange {
         diagnostics.accept(report);
         membership.report(report);
         if (withInventory) {
-            report.setInventory(RecoveryReports.inventory(replicas, assignments));
+            survey.latest(link::nanoTime)
+                    .ifPresent(keyspaces ->
+                            report.setInventory(
+                                    RecoveryReports.inventory(replicas, assignments).toBuilder()
+                                            .putAllKeyspaces(keyspaces)));
         }
         return report;
     }
@@ -134,6 +141,7 @@ public final class HeartbeatExchange {
     /// @param sentNanos when the heartbeat was sent
     void accept(HeartbeatResponse response, long sentNanos) {
         if (membership.isOwn(response)) {
+            survey.forget();
             acceptInMemory(response, sentNanos);
             assignments.accept(response.toBuilder().clearShares().clearScrubs().build());
             scrubber.lead(response.getScrubsMap());

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// which distinguishes the batch from the file's earlier content. Each file starts with an empty
 /// batch. Each batch is synced before the next is written, so only the last can be torn. An invalid
 /// batch followed by a valid one of the same turn means that the file is corrupt.
-final class SyncJournal implements Closeable {
+public final class SyncJournal implements Closeable {
     static final int HEADER_BYTES = Integer.BYTES + Integer.BYTES + Long.BYTES;
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncJournal.class);
@@ -217,6 +217,32 @@ final class SyncJournal implements Closeable {
     /// @return the names of the rewritten logs; empty, with nothing written, if the journal is
     ///   corrupt, in which case any log may lack synced data
     static Optional<Set<String>> replay(Path directory, Path root) throws IOException {
+        Optional<SequencedMap<String, List<Part>>> found = appends(directory);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        SequencedMap<String, List<Part>> logs = found.get();
+        logs.keySet().removeIf(name -> !Files.exists(root.resolve(name)));
+        for (Map.Entry<String, List<Part>> log : logs.entrySet()) {
+            Path file = root.resolve(log.getKey());
+            DurableFiles.replace(file, patched(file, log.getValue()));
+        }
+        if (!logs.isEmpty()) {
+            LOG.info("replayed the journal into {} logs", logs.size());
+        }
+        return Optional.of(logs.keySet());
+    }
+
+    /// Reads a log file as [#replay] would leave it, and writes nothing.
+    public static byte[] read(Path directory, Path root, Path log) throws IOException {
+        String name = root.relativize(log).toString();
+        return patched(log, appends(directory).map(logs -> logs.get(name)).orElse(List.of()))
+                .array();
+    }
+
+    /// The appends by the name of their log; empty if the journal is corrupt.
+    private static Optional<SequencedMap<String, List<Part>>> appends(Path directory)
+            throws IOException {
         List<ByteBuffer> batches = new ArrayList<>();
         for (String name : NAMES) {
             Path file = directory.resolve(name);
@@ -233,7 +259,7 @@ final class SyncJournal implements Closeable {
         }
         batches.removeIf(batch -> batch.capacity() == HEADER_BYTES);
         batches.sort(Comparator.comparingLong(SyncJournal::turn));
-        return Optional.of(replay(batches, root));
+        return Optional.of(byLog(batches));
     }
 
     /// The batches of the file's current turn, up to the first invalid one.
@@ -283,7 +309,7 @@ final class SyncJournal implements Closeable {
         }
     }
 
-    private static Set<String> replay(List<ByteBuffer> batches, Path root) throws IOException {
+    private static SequencedMap<String, List<Part>> byLog(List<ByteBuffer> batches) {
         SequencedMap<String, List<Part>> logs = new LinkedHashMap<>();
         for (ByteBuffer batch : batches) {
             batch.position(HEADER_BYTES);
@@ -298,17 +324,10 @@ final class SyncJournal implements Closeable {
                 batch.position(batch.position() + length);
             }
         }
-        logs.keySet().removeIf(name -> !Files.exists(root.resolve(name)));
-        for (Map.Entry<String, List<Part>> log : logs.entrySet()) {
-            rewrite(root.resolve(log.getKey()), log.getValue());
-        }
-        if (!logs.isEmpty()) {
-            LOG.info("replayed {} journal batches into {} logs", batches.size(), logs.size());
-        }
-        return logs.keySet();
+        return logs;
     }
 
-    private static void rewrite(Path log, List<Part> parts) throws IOException {
+    private static ByteBuffer patched(Path log, List<Part> parts) throws IOException {
         byte[] before = Files.readAllBytes(log);
         long end = parts.stream().mapToLong(Part::end).max().orElse(0);
         ByteBuffer all =
@@ -317,6 +336,6 @@ final class SyncJournal implements Closeable {
         for (Part part : parts) {
             all.put(Math.toIntExact(part.position()), part.bytes(), 0, part.bytes().remaining());
         }
-        DurableFiles.replace(log, all);
+        return all;
     }
 }

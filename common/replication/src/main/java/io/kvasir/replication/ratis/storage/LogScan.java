@@ -16,11 +16,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -39,7 +41,7 @@ public final class LogScan {
 
     private static final long OPEN = -1;
 
-    private record Segment(Path path, long first, long last) {}
+    record Segment(Path path, long first, long last) {}
 
     private final GroupId group;
     private final int entryBytesMax;
@@ -155,6 +157,25 @@ public final class LogScan {
     /// anyway.
     private long wholeEntries(Path file, long most) throws IOException {
         read(file);
+        return wholeEntries(most, _ -> {});
+    }
+
+    /// Decodes the valid entries at the start of a segment's content.
+    List<LogEntryProto> entries(byte[] content) throws IOException {
+        bytes = content;
+        length = content.length;
+        List<Integer> offsets = new ArrayList<>();
+        wholeEntries(Long.MAX_VALUE, offsets::add);
+        List<LogEntryProto> entries = new ArrayList<>();
+        for (int at : offsets) {
+            entries.add(
+                    LogEntryProto.parseFrom(
+                            CodedInputStream.newInstance(bytes, at, length - at).readBytes()));
+        }
+        return entries;
+    }
+
+    private long wholeEntries(long most, IntConsumer offsets) throws IOException {
         wholeLength = 0;
         ByteBuffer header = SegmentedRaftLogFormat.getHeaderBytebuffer();
         int start = header.remaining();
@@ -165,6 +186,7 @@ public final class LogScan {
         long count = 0;
         try {
             while (count < most && skipEntry(in, start)) {
+                offsets.accept(Math.max(start, wholeLength));
                 count++;
                 wholeLength = start + in.getTotalBytesRead();
             }
@@ -197,7 +219,7 @@ public final class LogScan {
         }
     }
 
-    private static List<Segment> segments(Path directory) {
+    static List<Segment> segments(Path directory) {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
