@@ -2,6 +2,7 @@ package io.kvasir.router.dynamodb;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.error.Throttling;
@@ -201,8 +202,16 @@ public final class DynamoDbEndpoint implements HttpHandler {
         return reply;
     }
 
-    private static DynamoDbError error(HttpRequest request, Throwable thrown) {
+    /// A value that the data model rejects is the caller's error, wherever an operation builds it.
+    private static Throwable cause(Throwable thrown) {
         Throwable cause = Errors.cause(thrown);
+        return cause instanceof InvalidArgumentException
+                ? ErrorMapping.exception(Errors.of(cause))
+                : cause;
+    }
+
+    private static DynamoDbError error(HttpRequest request, Throwable thrown) {
+        Throwable cause = cause(thrown);
         if (cause instanceof DynamoDbException known) {
             return known.error();
         }
@@ -366,7 +375,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     }
 
     private static String errorName(Throwable thrown) {
-        return Errors.cause(thrown) instanceof DynamoDbException known
+        return cause(thrown) instanceof DynamoDbException known
                 ? known.error().type().exceptionName()
                 : DynamoDbErrorType.INTERNAL_SERVER_ERROR.exceptionName();
     }

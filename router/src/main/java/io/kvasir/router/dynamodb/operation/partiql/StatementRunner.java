@@ -4,6 +4,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.ItemValidator;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.partiql.StatementWrites;
@@ -53,7 +54,11 @@ final class StatementRunner {
         List<AttributeValue> values = new ArrayList<>();
         for (AttributeInput input : request.attributeList("Parameters")) {
             ValueCheck.value(input, Wording.OLDER);
-            values.add(input.value());
+            values.add(
+                    checked(() -> {
+                        ItemValidator.requireValue(input.value());
+                        return input.value();
+                    }));
         }
         return values;
     }
