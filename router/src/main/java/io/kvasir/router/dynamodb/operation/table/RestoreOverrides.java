@@ -94,7 +94,10 @@ public final class RestoreOverrides {
             throw invalid("BillingModeOverride PROVISIONED requires ProvisionedThroughputOverride");
         }
         Throughputs.checkOnDemandUpdate(overrides, onDemand);
-        return onDemand || units != null ? Throughputs.capacity(overrides, source) : source;
+        boolean isReplaced =
+                units != null
+                        || (onDemand && (!wasOnDemand || overrides.has("OnDemandThroughput")));
+        return isReplaced ? Throughputs.capacity(overrides) : source;
     }
 
     private static Index global(Structure wanted, Table source, boolean onDemand) {
