@@ -63,6 +63,10 @@ class PolicyOperationsTest {
         String current = expecting + IndexedTable.json(first).required("RevisionId");
 
         assertThat(table.asRoot("PutResourcePolicy", current)).isEqualTo(first);
+        assertThat(table.asRoot("PutResourcePolicy", expecting + "'NO_POLICY'"))
+                .contains(
+                        "but a policy exists with revision id "
+                                + IndexedTable.json(first).required("RevisionId").asText());
         assertThat(table.asRoot("PutResourcePolicy", current.replace("Allow", "Deny")))
                 .contains("RevisionId")
                 .isNotEqualTo(first);

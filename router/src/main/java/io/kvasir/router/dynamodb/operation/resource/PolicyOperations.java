@@ -144,8 +144,13 @@ public record PolicyOperations(Core core, TableArn here) {
         String target =
                 (ResourceArn.streamLabel(arn).isPresent() ? "stream of table " : "table ")
                         + table.name();
+        if (present.isPresent() && expected.get().equals(ResourcePolicy.NO_POLICY)) {
+            return notFound(
+                    "Requested policy update expecting none to be present for %s, but a policy exists with revision id %s."
+                            .formatted(target, present.get()));
+        }
         String found;
-        if (present.orElse("NO_POLICY").equals(expected.get())) {
+        if (present.orElse(ResourcePolicy.NO_POLICY).equals(expected.get())) {
             found = "the policy of " + target + " was changed concurrently";
         } else if (present.isPresent()) {
             found =
