@@ -2,6 +2,7 @@ package io.kvasir.proto;
 
 import io.kvasir.model.expression.ConditionExpression;
 import io.kvasir.model.expression.ExpressionKind;
+import io.kvasir.model.expression.Grammar;
 import io.kvasir.model.expression.KeyConditionExpression;
 import io.kvasir.model.expression.ProjectionExpression;
 import io.kvasir.model.expression.UpdateExpression;
@@ -18,6 +19,25 @@ public final class ExpressionCache {
     private final TextCache<ProjectionExpression> projections = new TextCache<>(TEXTS_MAX);
     private final TextCache<UpdateExpression> updates = new TextCache<>(TEXTS_MAX);
 
+    private final Grammar grammar;
+    private final ExpressionCache translated;
+
+    /// Creates a cache of expression parameters.
+    public ExpressionCache() {
+        this(Grammar.PARAMETER);
+    }
+
+    private ExpressionCache(Grammar grammar) {
+        this.grammar = grammar;
+        this.translated =
+                grammar == Grammar.TRANSLATED ? this : new ExpressionCache(Grammar.TRANSLATED);
+    }
+
+    /// Returns the part of this cache that accepts the given grammar.
+    public ExpressionCache in(Grammar wanted) {
+        return wanted == Grammar.TRANSLATED ? translated : this;
+    }
+
     /// @param kind CONDITION, FILTER or SEARCH_CONDITION
     /// @throws io.kvasir.model.error.InvalidArgumentException if the expression is invalid
     public ConditionExpression condition(ExpressionKind kind, String text) {
@@ -27,7 +47,7 @@ public final class ExpressionCache {
                     case SEARCH_CONDITION -> searches;
                     default -> conditions;
                 };
-        return cache.get(text, source -> ConditionExpression.parse(kind, source));
+        return cache.get(text, source -> ConditionExpression.parse(kind, source, grammar));
     }
 
     /// @throws io.kvasir.model.error.InvalidArgumentException if the expression is invalid
@@ -37,11 +57,11 @@ public final class ExpressionCache {
 
     /// @throws io.kvasir.model.error.InvalidArgumentException if the expression is invalid
     public ProjectionExpression projection(String text) {
-        return projections.get(text, ProjectionExpression::parse);
+        return projections.get(text, source -> ProjectionExpression.parse(source, grammar));
     }
 
     /// @throws io.kvasir.model.error.InvalidArgumentException if the expression is invalid
     public UpdateExpression update(String text) {
-        return updates.get(text, UpdateExpression::parse);
+        return updates.get(text, source -> UpdateExpression.parse(source, grammar));
     }
 }

@@ -3,6 +3,7 @@ package io.kvasir.partiql;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Condition;
 import io.kvasir.model.expression.ExpressionWriter;
+import io.kvasir.model.expression.Grammar;
 import io.kvasir.model.expression.Path;
 import io.kvasir.model.expression.partiql.AttributeNames;
 import io.kvasir.model.expression.partiql.KeyedRead;
@@ -185,7 +186,7 @@ public final class SelectRun {
                 new PageOptions(
                         sent.map(writer::condition).orElse(""),
                         writer.projection(attributes(tested)),
-                        new Substitutions(writer.names(), writer.values()),
+                        new Substitutions(writer.names(), writer.values(), Grammar.TRANSLATED),
                         reply.limit(),
                         at.after(),
                         false,

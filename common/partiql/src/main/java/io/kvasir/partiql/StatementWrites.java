@@ -4,6 +4,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Condition;
 import io.kvasir.model.expression.ExpressionWriter;
 import io.kvasir.model.expression.Function;
+import io.kvasir.model.expression.Grammar;
 import io.kvasir.model.expression.Operand;
 import io.kvasir.model.expression.Path;
 import io.kvasir.model.expression.partiql.KeyedCondition;
@@ -115,7 +116,7 @@ public final class StatementWrites {
     private WriteOptions options(String condition, ReturnValues returned) {
         return new WriteOptions(
                 condition,
-                new Substitutions(writer.names(), writer.values()),
+                new Substitutions(writer.names(), writer.values(), Grammar.TRANSLATED),
                 returned,
                 itemOnFailure,
                 "",

@@ -3,6 +3,7 @@ package io.kvasir.node.service;
 import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.BoundUpdate;
 import io.kvasir.model.expression.ExpressionKind;
+import io.kvasir.model.expression.Grammar;
 import io.kvasir.model.expression.Projection;
 import io.kvasir.model.expression.Substitutions;
 import io.kvasir.proto.ExpressionCache;
@@ -13,7 +14,8 @@ import io.kvasir.proto.internal.v1.Expression;
 ///
 /// All methods throw `InvalidArgumentException` with DynamoDB's message for a malformed expression.
 public final class ExpressionBinder {
-    private final ExpressionCache parsed = new ExpressionCache();
+    /// The router has applied the limits of expression parameters.
+    private final ExpressionCache parsed = new ExpressionCache().in(Grammar.TRANSLATED);
 
     BoundCondition condition(Expression wire) {
         return parsed.condition(ExpressionKind.CONDITION, wire.getText()).bind(substitutions(wire));

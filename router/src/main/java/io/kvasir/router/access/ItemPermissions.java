@@ -122,6 +122,7 @@ final class ItemPermissions {
         if (!update.isEmpty()) {
             addHeads(
                     expressions
+                            .in(options.substitutions().grammar())
                             .update(update)
                             .bind(Preparation.substitutions(options.substitutions()))
                             .paths(),
@@ -248,6 +249,7 @@ final class ItemPermissions {
         if (!text.isEmpty()) {
             addHeads(
                     expressions
+                            .in(given.grammar())
                             .condition(kind, text)
                             .bind(Preparation.substitutions(given))
                             .paths(),
@@ -258,7 +260,11 @@ final class ItemPermissions {
     private void addProjection(String text, Substitutions given, Set<String> names) {
         if (!text.isEmpty()) {
             addHeads(
-                    expressions.projection(text).bind(Preparation.substitutions(given)).paths(),
+                    expressions
+                            .in(given.grammar())
+                            .projection(text)
+                            .bind(Preparation.substitutions(given))
+                            .paths(),
                     names);
         }
     }

@@ -13,6 +13,7 @@ import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.BoundUpdate;
 import io.kvasir.model.expression.ConditionExpression;
 import io.kvasir.model.expression.ExpressionKind;
+import io.kvasir.model.expression.Grammar;
 import io.kvasir.model.expression.KeyConditionExpression;
 import io.kvasir.model.expression.Projection;
 import io.kvasir.model.expression.ProjectionExpression;
@@ -232,7 +233,10 @@ final class MemoryCluster implements DataPlane, TableAdmin {
                     request.update().isEmpty()
                             ? Optional.empty()
                             : Optional.of(
-                                    UpdateExpression.parse(request.update()).bind(placeholders));
+                                    UpdateExpression.parse(
+                                                    request.update(),
+                                                    request.options().substitutions().grammar())
+                                            .bind(placeholders));
             update.ifPresent(bound -> bound.requireKeysUntouched(table));
             Bytes key = ItemKeys.ofKey(table, request.key());
             Optional<Item> old = checked(key, request.options());
@@ -264,7 +268,10 @@ final class MemoryCluster implements DataPlane, TableAdmin {
         Optional<Item> present = Optional.ofNullable(items.get(key));
         if (!options.condition().isEmpty()) {
             BoundCondition condition =
-                    ConditionExpression.parse(options.condition())
+                    ConditionExpression.parse(
+                                    ExpressionKind.CONDITION,
+                                    options.condition(),
+                                    options.substitutions().grammar())
                             .bind(placeholders(options.substitutions()));
             if (!condition.test(present.orElse(Item.EMPTY))) {
                 Optional<Item> shown =
@@ -334,12 +341,16 @@ final class MemoryCluster implements DataPlane, TableAdmin {
                 options.filter().isEmpty()
                         ? Optional.empty()
                         : Optional.of(
-                                ConditionExpression.parse(ExpressionKind.FILTER, options.filter())
+                                ConditionExpression.parse(
+                                                ExpressionKind.FILTER,
+                                                options.filter(),
+                                                Grammar.TRANSLATED)
                                         .bind(placeholders));
         Optional<Projection> projection =
                 prepared.flatMap(RangeScan::projection)
                         .map(requested ->
-                                ProjectionExpression.parse(requested.getExpression())
+                                ProjectionExpression.parse(
+                                                requested.getExpression(), Grammar.TRANSLATED)
                                         .bind(
                                                 requested.getNamesCount() == 0
                                                         ? Substitutions.none()
@@ -556,7 +567,8 @@ final class MemoryCluster implements DataPlane, TableAdmin {
     private static Optional<Projection> projection(String text, Substitutions placeholders) {
         return text.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ProjectionExpression.parse(text).bind(placeholders));
+                : Optional.of(
+                        ProjectionExpression.parse(text, Grammar.TRANSLATED).bind(placeholders));
     }
 
     private static Substitutions placeholders(io.kvasir.routing.request.Substitutions given) {

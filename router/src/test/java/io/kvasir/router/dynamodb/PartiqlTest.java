@@ -374,6 +374,97 @@ class PartiqlTest {
                 .contains("#ValidationException");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    (n - 1)                                | 9
+                    ((n)) + (1)                            | 11
+                    n - 3 - 2                              | 5
+                    n - (3 - 2)                            | 9
+                    (n + 5) - (n - (1 + 1))                | 7
+                    if_not_exists(m, n + 4) + 1 + 1        | 16
+                    1 + (if_not_exists((n), (1 + 1)) - -1) | 12
+                    """)
+    void setsNestedSums(String value, int expected) {
+        insert("x", 1, 10);
+
+        assertThat(
+                        execute(
+                                "UPDATE music SET n = "
+                                        + value
+                                        + " WHERE artist IN ['x'] AND (year) IN ((1)) RETURNING MODIFIED NEW *"))
+                .isEqualTo("{\"Items\":[{\"n\":{\"N\":\"" + expected + "\"}}]}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ((n)) BETWEEN (1) AND (10)                      | true
+                    ok = (n > 3)                                    | true
+                    ok <> (n > 3)                                   | false
+                    m = (n < 3)                                     | false
+                    (n < 3) = false                                 | true
+                    true = attribute_exists(n)                      | true
+                    attribute_exists(m) = ok                        | false
+                    NOT (m IS MISSING) = ok                         | false
+                    ((n < 3) = (NOT n > 3)) = (n = 1 OR ok = true)  | true
+                    ok IN [(n < 3), attribute_exists(n)]            | true
+                    (n < 3) IN [true, 1]                            | false
+                    contains(flags, (n < 3))                        | true
+                    (size(flags)) = 1                               | true
+                    """)
+    void takesConditionsAsOperands(String condition, boolean matches) {
+        execute(
+                "INSERT INTO music VALUE {'artist': 'x', 'year': 1, 'n': (10), 'ok': true, 'flags': [false]}");
+        String keyed = " WHERE artist = 'x' AND year = 1 AND " + condition;
+        String items = matches ? "{\"Items\":[{\"n\":{\"N\":\"10\"}}]}" : "{\"Items\":[]}";
+
+        assertThat(execute("SELECT (n) FROM music" + keyed)).isEqualTo(items);
+        assertThat(execute("SELECT n FROM music WHERE " + condition)).isEqualTo(items);
+        assertThat(execute("DELETE FROM music" + keyed))
+                .contains(matches ? "Items" : "#ConditionalCheckFailed");
+    }
+
+    @Test
+    void statementIsBoundedByItsOwnLimitsOnly() {
+        insert("x", 1, 0);
+        String update = "UPDATE music SET n = %s WHERE artist = 'x' AND year = 1";
+
+        assertThat(execute("SELECT n FROM music WHERE n=0" + " OR n=1".repeat(500)))
+                .contains("{\"n\":");
+        assertThat(execute(update.formatted("n" + "+1".repeat(300)))).contains("Items");
+        assertThat(execute(update.formatted("n" + "+1".repeat(4000))))
+                .contains("too many operators");
+        assertThat(execute(update.formatted("(".repeat(8000)))).contains("Nested more than");
+        assertThat(execute("SELECT * FROM music WHERE " + "n=(".repeat(2500)))
+                .contains("Nested more than");
+    }
+
+    @Test
+    void statementWithoutTableOrItemCancelsItsTransaction() {
+        assertThat(
+                        transaction(
+                                "INSERT INTO music VALUE {'artist': 'x', 'year': 1}",
+                                "DELETE FROM nowhere WHERE id = 1",
+                                "UPDATE music SET n = 1 WHERE artist = 'x'",
+                                "DELETE FROM music WHERE artist = 1 AND year = 1",
+                                "INSERT INTO music VALUE {'year': 1}",
+                                "UPDATE music SET year = 3 WHERE artist = 'x' AND year = 2"))
+                .contains(
+                        "#TransactionCanceledException",
+                        "[None, ResourceNotFound" + ", ValidationError".repeat(4) + "]");
+        assertThat(
+                        transaction(
+                                "SELECT * FROM nowhere WHERE id = 1",
+                                "SELECT * FROM music WHERE artist IN ['x'] AND year = 1"))
+                .contains("#TransactionCanceledException", "[ResourceNotFound, None]");
+        assertThat(execute("SELECT * FROM music")).isEqualTo("{\"Items\":[]}");
+    }
+
     private void insert(String artist, int year, int n) {
         assertThat(
                         execute(

@@ -55,6 +55,8 @@ final class Binder {
             case PathOperand(Path path) -> new PathOperand(bind(path));
             case ValuePlaceholder(String name) -> new Constant(substitutions.value(kind, name));
             case Constant constant -> constant;
+            case Operand.Truth(Condition condition) ->
+                    new Operand.Truth(ConditionExpression.bind(condition, this));
             case FunctionCall call -> bind(call);
             case Arithmetic(var operator, Operand left, Operand right) ->
                     new Arithmetic(operator, bind(left), bind(right));
@@ -87,6 +89,7 @@ final class Binder {
             case PathOperand(Path path) -> requireNames(path);
             case ValuePlaceholder placeholder -> {}
             case Constant constant -> {}
+            case Operand.Truth truth -> {}
             case FunctionCall call -> call.arguments().forEach(this::requireNames);
             case Arithmetic sum -> {
                 requireNames(sum.left());

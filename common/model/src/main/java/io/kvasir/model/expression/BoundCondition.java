@@ -136,6 +136,7 @@ public final class BoundCondition {
         return switch (operand) {
             case PathOperand(Path path) -> path.in(item);
             case Constant(AttributeValue value) -> value;
+            case Operand.Truth(Condition condition) -> AttributeValue.of(test(condition, item));
             case FunctionCall call -> {
                 if (call.function() != Function.SIZE) {
                     throw new IllegalStateException(call.function() + " cannot be used as a value");

@@ -242,6 +242,8 @@ public final class BoundUpdate {
             case FunctionCall call ->
                     throw new IllegalStateException(
                             call.function() + " is not allowed in an update");
+            case Operand.Truth truth ->
+                    throw new IllegalStateException("a condition is not allowed in an update");
             case Operand.ValuePlaceholder(String name) ->
                     throw new IllegalStateException("unresolved placeholder in update: " + name);
         };

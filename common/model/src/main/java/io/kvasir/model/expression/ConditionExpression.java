@@ -23,7 +23,11 @@ public final class ConditionExpression {
     /// @param kind CONDITION, FILTER or SEARCH_CONDITION
     /// @throws InvalidArgumentException with DynamoDB's message
     public static ConditionExpression parse(ExpressionKind kind, String text) {
-        return new ConditionExpression(kind, ConditionParser.parse(kind, text));
+        return parse(kind, text, Grammar.PARAMETER);
+    }
+
+    public static ConditionExpression parse(ExpressionKind kind, String text, Grammar grammar) {
+        return new ConditionExpression(kind, ConditionParser.parse(kind, text, grammar));
     }
 
     /// @throws InvalidArgumentException if a placeholder is undefined or an operand is invalid

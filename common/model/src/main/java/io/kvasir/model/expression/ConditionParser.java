@@ -32,15 +32,15 @@ final class ConditionParser {
     private final TokenReader reader;
     private int inOperands;
 
-    private ConditionParser(ExpressionKind kind, String text) {
-        this.reader = new TokenReader(kind, text);
+    private ConditionParser(ExpressionKind kind, String text, Grammar grammar) {
+        this.reader = new TokenReader(kind, text, grammar);
     }
 
-    static Condition parse(ExpressionKind kind, String text) {
-        ConditionParser parser = new ConditionParser(kind, text);
+    static Condition parse(ExpressionKind kind, String text, Grammar grammar) {
+        ConditionParser parser = new ConditionParser(kind, text, grammar);
         Condition condition = parser.condition(parser.expression(OR));
         parser.reader.finish();
-        if (parser.inOperands > Limits.IN_OPERANDS_MAX) {
+        if (grammar == Grammar.PARAMETER && parser.inOperands > Limits.IN_OPERANDS_MAX) {
             throw kind.error(
                     "The IN operator is provided with too many operands; number of operands: "
                             + parser.inOperands);
@@ -59,6 +59,8 @@ final class ConditionParser {
                 left = joined("AND", COMPARISON, condition(left), Condition.And::new);
             } else if (left instanceof ParsedOperand operand && isComparison(token)) {
                 left = new ParsedCondition(comparison(operand.operand()), false);
+            } else if (reader.isTranslated() && left.inParentheses() && isComparison(token)) {
+                left = new ParsedCondition(comparison(operand(left)), false);
             } else {
                 reader.leave();
                 return left;
@@ -89,6 +91,9 @@ final class ConditionParser {
             reader.foundRedundantParentheses();
         }
         return switch (inner) {
+            case ParsedOperand(FunctionCall call, boolean inParentheses)
+                    when reader.isTranslated() && call.function() != Function.SIZE ->
+                    new ParsedCondition(new Condition.Test(call), true);
             case ParsedOperand operand -> grouped(operand.operand());
             case ParsedCondition condition -> new ParsedCondition(condition.condition(), true);
         };
@@ -174,7 +179,17 @@ final class ConditionParser {
     }
 
     private Operand operand() {
-        return parsedOperand().operand();
+        return operand(
+                reader.isTranslated() && reader.peekKind() == Kind.OPEN
+                        ? first()
+                        : parsedOperand());
+    }
+
+    private static Operand operand(Parsed parsed) {
+        return switch (parsed) {
+            case ParsedOperand operand -> operand.operand();
+            case ParsedCondition condition -> new Operand.Truth(condition.condition());
+        };
     }
 
     private ParsedOperand parsedOperand() {

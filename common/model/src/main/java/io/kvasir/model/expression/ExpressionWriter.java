@@ -85,6 +85,7 @@ public final class ExpressionWriter {
                     throw new IllegalStateException(
                             "unresolved placeholder in expression: " + name);
             case FunctionCall call -> write(call);
+            case Operand.Truth(Condition condition) -> new Operand.Truth(write(condition));
             case Arithmetic(var operator, Operand left, Operand right) ->
                     new Arithmetic(operator, write(left), write(right));
         };

@@ -24,7 +24,7 @@ public final class KeyConditionExpression {
     /// @throws InvalidArgumentException with DynamoDB's message
     public static KeyConditionExpression parse(String text) {
         return new KeyConditionExpression(
-                ConditionParser.parse(ExpressionKind.KEY_CONDITION, text));
+                ConditionParser.parse(ExpressionKind.KEY_CONDITION, text, Grammar.PARAMETER));
     }
 
     /// Resolves the placeholders. `Bound.keyCondition` validates the result separately, because
@@ -117,6 +117,8 @@ public final class KeyConditionExpression {
                     isMirrored = !values.isEmpty();
                 }
                 case Constant(AttributeValue value) -> values.add(value);
+                case Operand.Truth truth ->
+                        throw new IllegalStateException("a key condition has no nested conditions");
                 case FunctionCall call ->
                         throw new InvalidArgumentException(
                                 "KeyConditionExpressions cannot contain nested operations");

@@ -36,6 +36,14 @@ public sealed interface Operand {
         }
     }
 
+    /// The boolean result of a condition, which only PartiQL can use as a value.
+    record Truth(Condition condition) implements Operand {
+        @Override
+        public String toString() {
+            return "(" + condition + ")";
+        }
+    }
+
     /// `left + right` or `left - right`, in SET only.
     record Arithmetic(Operator operator, Operand left, Operand right) implements Operand {
         public enum Operator {
@@ -55,7 +63,11 @@ public sealed interface Operand {
 
         @Override
         public String toString() {
-            return left + " " + operator.sign() + " " + right;
+            return term(left) + " " + operator.sign() + " " + term(right);
+        }
+
+        private static String term(Operand operand) {
+            return operand instanceof Arithmetic ? "(" + operand + ")" : operand.toString();
         }
     }
 }

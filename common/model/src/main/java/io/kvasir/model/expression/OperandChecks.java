@@ -108,6 +108,7 @@ final class OperandChecks {
             case PathOperand path -> {}
             case Operand.ValuePlaceholder placeholder -> {}
             case Constant constant -> {}
+            case Operand.Truth truth -> {}
         }
     }
 
@@ -158,6 +159,7 @@ final class OperandChecks {
             case PathOperand path -> {}
             case Operand.ValuePlaceholder placeholder -> {}
             case Constant constant -> {}
+            case Operand.Truth truth -> {}
         }
     }
 
@@ -231,6 +233,9 @@ final class OperandChecks {
     private static @Nullable String type(Operand operand) {
         if (operand instanceof Constant(AttributeValue value)) {
             return value.typeName();
+        }
+        if (operand instanceof Operand.Truth) {
+            return "BOOL";
         }
         return operand instanceof FunctionCall call && call.function() == Function.SIZE
                 ? "N"

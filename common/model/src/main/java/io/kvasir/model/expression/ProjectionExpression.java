@@ -15,7 +15,11 @@ public final class ProjectionExpression {
 
     /// @throws InvalidArgumentException with DynamoDB's message
     public static ProjectionExpression parse(String text) {
-        return new ProjectionExpression(List.copyOf(ProjectionParser.parse(text)));
+        return parse(text, Grammar.PARAMETER);
+    }
+
+    public static ProjectionExpression parse(String text, Grammar grammar) {
+        return new ProjectionExpression(List.copyOf(ProjectionParser.parse(text, grammar)));
     }
 
     /// @throws InvalidArgumentException if a placeholder is undefined or two paths overlap

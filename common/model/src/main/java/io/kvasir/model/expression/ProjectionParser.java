@@ -8,8 +8,8 @@ import java.util.List;
 final class ProjectionParser {
     private ProjectionParser() {}
 
-    static List<Path> parse(String text) {
-        TokenReader reader = new TokenReader(ExpressionKind.PROJECTION, text);
+    static List<Path> parse(String text, Grammar grammar) {
+        TokenReader reader = new TokenReader(ExpressionKind.PROJECTION, text, grammar);
         List<Path> paths = new ArrayList<>();
         do {
             paths.add(reader.path());

@@ -17,7 +17,11 @@ final class TokenReader {
 
     private static final BigInteger LIST_INDEX_MAX = BigInteger.valueOf(Integer.MAX_VALUE);
 
+    /// Enough for 10,000 legacy updates or conditions.
+    private static final int TRANSLATED_BYTES_MAX = 256 * 1024;
+
     private final ExpressionKind kind;
+    private final Grammar grammar;
     private final String text;
     private final List<Token> tokens;
     private int at;
@@ -29,11 +33,17 @@ final class TokenReader {
     private @Nullable String nameFault;
 
     /// @throws InvalidArgumentException if the text is blank or too long
-    TokenReader(ExpressionKind kind, String text) {
+    TokenReader(ExpressionKind kind, String text, Grammar grammar) {
         this.kind = kind;
+        this.grammar = grammar;
         this.text = text;
         int bytes = ItemSize.utf8Length(text);
-        if (bytes > Limits.EXPRESSION_BYTES_MAX) {
+        if (isTranslated() && bytes > TRANSLATED_BYTES_MAX) {
+            throw new InvalidArgumentException(
+                    "The request has too many attributes or values: the equivalent %s has %d bytes; the limit is %d"
+                            .formatted(kind.parameterName(), bytes, TRANSLATED_BYTES_MAX));
+        }
+        if (!isTranslated() && bytes > Limits.EXPRESSION_BYTES_MAX) {
             String size = kind == ExpressionKind.UPDATE ? "" : " expression size: " + bytes;
             throw kind.error("Expression size has exceeded the maximum allowed size;" + size);
         }
@@ -41,6 +51,10 @@ final class TokenReader {
         if (tokens.size() == 1) {
             throw kind.error("The expression can not be empty;");
         }
+    }
+
+    boolean isTranslated() {
+        return grammar == Grammar.TRANSLATED;
     }
 
     Token peek() {
@@ -246,7 +260,7 @@ final class TokenReader {
                 throw kind.error(fault);
             }
         }
-        if (operators > Limits.EXPRESSION_OPERATORS_MAX) {
+        if (!isTranslated() && operators > Limits.EXPRESSION_OPERATORS_MAX) {
             throw kind.error(
                     "The expression contains too many operators; operator count: " + operators);
         }

@@ -17,7 +17,11 @@ public final class UpdateExpression {
 
     /// @throws InvalidArgumentException with DynamoDB's message
     public static UpdateExpression parse(String text) {
-        return new UpdateExpression(List.copyOf(UpdateParser.parse(text)));
+        return parse(text, Grammar.PARAMETER);
+    }
+
+    public static UpdateExpression parse(String text, Grammar grammar) {
+        return new UpdateExpression(List.copyOf(UpdateParser.parse(text, grammar)));
     }
 
     /// Returns the actions in source order, including placeholders.

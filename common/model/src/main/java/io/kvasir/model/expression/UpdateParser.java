@@ -26,12 +26,12 @@ final class UpdateParser {
     private final List<UpdateAction> actions = new ArrayList<>();
     private @Nullable Section repeated;
 
-    private UpdateParser(String text) {
-        this.reader = new TokenReader(ExpressionKind.UPDATE, text);
+    private UpdateParser(String text, Grammar grammar) {
+        this.reader = new TokenReader(ExpressionKind.UPDATE, text, grammar);
     }
 
-    static List<UpdateAction> parse(String text) {
-        UpdateParser parser = new UpdateParser(text);
+    static List<UpdateAction> parse(String text, Grammar grammar) {
+        UpdateParser parser = new UpdateParser(text, grammar);
         parser.sections();
         parser.reader.finish();
         if (parser.repeated != null) {
@@ -77,7 +77,7 @@ final class UpdateParser {
     private UpdateAction set() {
         Path path = reader.path();
         reader.expect(Kind.EQUAL);
-        if (reader.peekKind() != Kind.OPEN) {
+        if (reader.isTranslated() || reader.peekKind() != Kind.OPEN) {
             return new UpdateAction.Set(path, sum(operand()));
         }
         // The parentheses enclose either the whole value or only its first operand.
@@ -105,9 +105,16 @@ final class UpdateParser {
             return plainOperand();
         }
         reader.next();
-        Operand operand = plainOperand();
+        Operand operand = reader.isTranslated() ? nested() : plainOperand();
         reader.expect(Kind.CLOSE);
         return operand;
+    }
+
+    private Operand nested() {
+        reader.enter();
+        Operand sum = sum(operand());
+        reader.leave();
+        return sum;
     }
 
     private Operand plainOperand() {
@@ -124,7 +131,7 @@ final class UpdateParser {
             reader.countOperator();
             List<Operand> arguments = new ArrayList<>();
             do {
-                arguments.add(operand());
+                arguments.add(reader.isTranslated() ? sum(operand()) : operand());
             } while (reader.take(Kind.COMMA));
             reader.expect(Kind.CLOSE);
             reader.leave();

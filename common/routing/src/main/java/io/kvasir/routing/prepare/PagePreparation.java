@@ -156,6 +156,7 @@ public final class PagePreparation {
         BoundCondition bound =
                 preparation
                         .expressions()
+                        .in(page.substitutions().grammar())
                         .condition(ExpressionKind.FILTER, page.filter())
                         .bind(substitutions);
         return Optional.of(bound);
@@ -176,7 +177,12 @@ public final class PagePreparation {
             IndexReads.check(order, index.get());
         }
         if (!page.projection().isEmpty()) {
-            var bound = preparation.expressions().projection(page.projection()).bind(substitutions);
+            var bound =
+                    preparation
+                            .expressions()
+                            .in(page.substitutions().grammar())
+                            .projection(page.projection())
+                            .bind(substitutions);
             bound.requireScalarKeys(order.table());
             IndexReads.requireProjected(order, bound.paths());
             return new Selection(

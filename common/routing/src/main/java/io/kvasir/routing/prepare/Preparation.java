@@ -130,7 +130,11 @@ public final class Preparation {
         Substitutions substitutions = substitutions(options.substitutions());
         Update.Builder update = Update.newBuilder();
         if (!request.update().isEmpty()) {
-            BoundUpdate bound = expressions.update(request.update()).bind(substitutions);
+            BoundUpdate bound =
+                    expressions
+                            .in(options.substitutions().grammar())
+                            .update(request.update())
+                            .bind(substitutions);
             bound.requireKeysUntouched(table);
             check.accept(bound);
             update.setExpression(
@@ -221,7 +225,11 @@ public final class Preparation {
         if (text.isEmpty()) {
             return Optional.empty();
         }
-        expressions.projection(text).bind(substitutions).requireScalarKeys(table);
+        expressions
+                .in(placeholders.grammar())
+                .projection(text)
+                .bind(substitutions)
+                .requireScalarKeys(table);
         return Optional.of(ExpressionEncoder.projection(text, placeholders));
     }
 
@@ -239,6 +247,7 @@ public final class Preparation {
         if (!options.condition().isEmpty()) {
             BoundCondition bound =
                     expressions
+                            .in(options.substitutions().grammar())
                             .condition(ExpressionKind.CONDITION, options.condition())
                             .bind(substitutions);
             bound.requireScalarKeys(table);

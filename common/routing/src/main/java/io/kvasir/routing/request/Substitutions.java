@@ -1,5 +1,6 @@
 package io.kvasir.routing.request;
 
+import io.kvasir.model.expression.Grammar;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.ItemValidator;
 import java.util.Collections;
@@ -11,7 +12,9 @@ import java.util.Map;
 /// @param names `#placeholder` to attribute name
 /// @param values `:placeholder` to value; one that is nested too deeply causes an
 ///   `InvalidArgumentException`
-public record Substitutions(Map<String, String> names, Map<String, AttributeValue> values) {
+/// @param grammar the grammar of the expressions
+public record Substitutions(
+        Map<String, String> names, Map<String, AttributeValue> values, Grammar grammar) {
     public static final Substitutions NONE = new Substitutions(Map.of(), Map.of());
 
     public Substitutions {
@@ -19,5 +22,9 @@ public record Substitutions(Map<String, String> names, Map<String, AttributeValu
         values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
         // A node could not parse a value that is nested too deeply, which would fail a whole batch.
         values.values().forEach(ItemValidator::requireValue);
+    }
+
+    public Substitutions(Map<String, String> names, Map<String, AttributeValue> values) {
+        this(names, values, Grammar.PARAMETER);
     }
 }

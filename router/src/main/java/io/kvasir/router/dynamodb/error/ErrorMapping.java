@@ -105,6 +105,7 @@ public final class ErrorMapping {
             case CONDITION_FAILED -> "ConditionalCheckFailed";
             case TRANSACTION_CONFLICT -> "TransactionConflict";
             case THROTTLED -> "ThrottlingError";
+            case TABLE_NOT_FOUND -> "ResourceNotFound";
             default -> "ValidationError";
         };
     }

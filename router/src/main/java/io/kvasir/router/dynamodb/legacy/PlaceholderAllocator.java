@@ -1,6 +1,7 @@
 package io.kvasir.router.dynamodb.legacy;
 
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.expression.Grammar;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.ItemValidator;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
@@ -8,8 +9,7 @@ import io.kvasir.routing.request.Substitutions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// An allocator of placeholders for a translated request, in addition to the request's own. Names
-/// are short because expressions have a length limit that legacy parameters do not have.
+/// An allocator of placeholders for a translated request, in addition to the request's own.
 final class PlaceholderAllocator {
     private final Map<String, String> names;
     private final Map<String, AttributeValue> values;
@@ -44,7 +44,10 @@ final class PlaceholderAllocator {
     }
 
     Substitutions substitutions() {
-        return new Substitutions(names, values);
+        return new Substitutions(
+                names,
+                values,
+                placeholderByName.isEmpty() ? Grammar.PARAMETER : Grammar.TRANSLATED);
     }
 
     private static String unused(String prefix, Map<String, ?> taken) {

@@ -91,7 +91,8 @@ public final class ExpressionCheck {
     /// @throws InvalidArgumentException if it does
     public void requireKeysUntouched(UpdateItem update, Table table) {
         var given = update.options().substitutions();
-        cache.update(update.update())
+        cache.in(given.grammar())
+                .update(update.update())
                 .bind(
                         Substitutions.of(
                                 given.names().isEmpty() ? null : given.names(),

@@ -41,7 +41,7 @@ final class ListAppendCheck {
             case Operand.Arithmetic sum -> List.of(sum.left(), sum.right());
             case Operand.PathOperand path -> List.of();
             case Operand.ValuePlaceholder placeholder -> List.of();
-            case Operand.Constant constant -> List.of();
+            case Operand.Constant _, Operand.Truth _ -> List.of();
         };
     }
 }

@@ -52,6 +52,7 @@ public final class AttributeNames {
                 collect(arithmetic.left());
                 collect(arithmetic.right());
             }
+            case Operand.Truth truth -> collect(truth.condition());
             case Operand.Constant constant -> {}
             case Operand.ValuePlaceholder placeholder -> {}
         }

@@ -1,5 +1,6 @@
 package io.kvasir.model.expression.partiql;
 
+import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Condition;
 import io.kvasir.model.expression.Function;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 final class StatementParser {
     private final StatementReader reader;
     private final WhereParser whereParser;
+    private int operators;
 
     StatementParser(String text, List<AttributeValue> parameters) {
         this.reader = new StatementReader(text, parameters);
@@ -119,6 +121,9 @@ final class StatementParser {
     }
 
     private Column column() {
+        if (reader.take("(")) {
+            return reader.enclosed(this::column);
+        }
         if (reader.isAtCall()) {
             throw new InvalidArgumentException(
                     "Unexpected path component at "
@@ -194,23 +199,39 @@ final class StatementParser {
     private UpdateAction set() {
         Path path = reader.path();
         reader.expect("=", "EQUAL");
-        String function = reader.isAtCall() ? reader.peek().text().toLowerCase(Locale.ROOT) : "";
+        return assignment(path);
+    }
+
+    private UpdateAction assignment(Path path) {
+        String function = reader.callInParentheses().toLowerCase(Locale.ROOT);
         if (function.equals("set_add") || function.equals("set_delete")) {
+            if (reader.take("(")) {
+                return reader.enclosed(() -> assignment(path));
+            }
             Operand change = setOperand(path);
             return function.equals("set_add")
                     ? new UpdateAction.Add(path, change)
                     : new UpdateAction.Delete(path, change);
         }
-        Operand left = operand();
-        Arithmetic.Operator operator;
-        if (reader.take("+")) {
-            operator = Arithmetic.Operator.PLUS;
-        } else if (reader.take("-")) {
-            operator = Arithmetic.Operator.MINUS;
-        } else {
-            return new UpdateAction.Set(path, left);
+        return new UpdateAction.Set(path, sum());
+    }
+
+    private Operand sum() {
+        Operand sum = operand();
+        while (reader.peek().isSign("+") || reader.peek().isSign("-")) {
+            // Each operator deepens the tree, which is evaluated recursively.
+            if (++operators > Limits.EXPRESSION_OPERATORS_MAX) {
+                throw new InvalidArgumentException(
+                        "The statement contains too many operators; the limit for + and - is "
+                                + Limits.EXPRESSION_OPERATORS_MAX);
+            }
+            Arithmetic.Operator operator =
+                    reader.next().isSign("+")
+                            ? Arithmetic.Operator.PLUS
+                            : Arithmetic.Operator.MINUS;
+            sum = new Arithmetic(operator, sum, operand());
         }
-        return new UpdateAction.Set(path, new Arithmetic(operator, left, operand()));
+        return sum;
     }
 
     /// Parses `set_add(path, set)` or `set_delete(path, set)` and returns the set. The path must be
@@ -253,6 +274,9 @@ final class StatementParser {
     }
 
     private Operand operand() {
+        if (reader.take("(")) {
+            return reader.enclosed(this::sum);
+        }
         if (reader.isAtValue()) {
             return new Constant(reader.value());
         }
@@ -274,9 +298,9 @@ final class StatementParser {
         reader.enter();
         reader.next();
         reader.next();
-        Operand first = operand();
+        Operand first = sum();
         reader.expect(",", "COMMA");
-        Operand second = operand();
+        Operand second = sum();
         reader.expect(")", "RIGHT_PAREN");
         reader.leave();
         return new FunctionCall(function, List.of(first, second));

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
+import java.util.function.Supplier;
 
 /// The token cursor of the PartiQL parsers, which also parses names, paths and literals.
 final class StatementReader {
@@ -89,6 +90,15 @@ final class StatementReader {
         nesting--;
     }
 
+    /// Parses what follows an opening parenthesis, and the closing one.
+    <T> T enclosed(Supplier<T> content) {
+        enter();
+        T parsed = content.get();
+        expect(")", "RIGHT_PAREN");
+        leave();
+        return parsed;
+    }
+
     InvalidArgumentException unexpected() {
         StatementToken token = peek();
         if (Keywords.isOperator(token)) {
@@ -130,6 +140,17 @@ final class StatementReader {
 
     boolean isAtCall() {
         return peek().kind() == Kind.WORD && second().isSign("(");
+    }
+
+    /// The name of the function that is called after any opening parentheses; empty for none.
+    String callInParentheses() {
+        int name = at;
+        while (tokens.get(name).isSign("(")) {
+            name++;
+        }
+        return tokens.get(name).kind() == Kind.WORD && tokens.get(name + 1).isSign("(")
+                ? tokens.get(name).text()
+                : "";
     }
 
     String name() {
@@ -271,6 +292,9 @@ final class StatementReader {
     }
 
     private AttributeValue compound(StatementToken opening) {
+        if (opening.isSign("(")) {
+            return enclosed(this::value);
+        }
         if (opening.isSign("[")) {
             return new AttributeValue.ListValue(list());
         }
@@ -315,6 +339,9 @@ final class StatementReader {
 
     /// Parses the item of an INSERT. Each of its attributes is the root of a path.
     SequencedMap<String, AttributeValue> item() {
+        if (take("(")) {
+            return enclosed(this::item);
+        }
         if (!take("{")) {
             throw StatementLexer.malformed("Expected a tuple after VALUE");
         }

@@ -9,11 +9,15 @@ import io.kvasir.model.expression.Operand;
 import io.kvasir.model.expression.Operand.Constant;
 import io.kvasir.model.expression.Operand.FunctionCall;
 import io.kvasir.model.expression.Operand.PathOperand;
+import io.kvasir.model.expression.Operand.Truth;
 import io.kvasir.model.expression.OperandRules;
 import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.AttributeValue.BoolValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The parser of WHERE conditions. From lowest precedence: OR, AND, NOT, comparisons.
@@ -25,57 +29,74 @@ final class WhereParser {
     }
 
     Condition condition() {
-        reader.enter();
-        List<Condition> terms = new ArrayList<>();
-        terms.add(conjunction());
-        while (reader.takeKeyword("OR")) {
-            reader.requireRightHandSide();
-            terms.add(conjunction());
-        }
-        reader.leave();
-        return terms.size() == 1 ? terms.getFirst() : new Condition.Or(terms);
+        return asCondition(expression());
     }
 
-    private Condition conjunction() {
-        List<Condition> terms = new ArrayList<>();
-        terms.add(term());
-        while (reader.takeKeyword("AND")) {
-            reader.requireRightHandSide();
-            terms.add(term());
-        }
-        return terms.size() == 1 ? terms.getFirst() : new Condition.And(terms);
-    }
-
-    private Condition term() {
-        if (reader.takeKeyword("NOT")) {
-            reader.enter();
-            Condition term = term();
-            reader.leave();
-            return new Condition.Not(term);
-        }
-        if (reader.take("(")) {
-            Condition condition = condition();
-            reader.expect(")", "RIGHT_PAREN");
+    private Condition asCondition(Operand operand) {
+        if (operand instanceof Truth(Condition condition)) {
             return condition;
         }
-        Operand left = operand();
-        if (left instanceof FunctionCall call && call.function() != Function.SIZE) {
-            return truth(checked(new Condition.Test(call)));
-        }
-        return checked(comparison(left));
+        throw reader.unexpected();
     }
 
-    /// A boolean function may be compared with TRUE or FALSE.
-    private Condition truth(Condition test) {
-        boolean isEqual = reader.peek().isSign("=");
-        boolean isUnequal = reader.peek().isSign("<>") || reader.peek().isSign("!=");
-        boolean isTrue = reader.second().isKeyword("TRUE");
-        if ((!isEqual && !isUnequal) || (!isTrue && !reader.second().isKeyword("FALSE"))) {
-            return test;
+    /// Parses a value or a condition: parentheses can enclose either.
+    private Operand expression() {
+        reader.enter();
+        Operand parsed = joined("OR", this::conjunction, Condition.Or::new);
+        reader.leave();
+        return parsed;
+    }
+
+    private Operand conjunction() {
+        return joined("AND", this::term, Condition.And::new);
+    }
+
+    private Operand joined(
+            String keyword,
+            Supplier<Operand> term,
+            java.util.function.Function<List<Condition>, Condition> join) {
+        Operand first = term.get();
+        if (!reader.peek().isKeyword(keyword)) {
+            return first;
         }
-        reader.next();
-        reader.next();
-        return negated(isEqual != isTrue, test);
+        List<Condition> terms = new ArrayList<>(List.of(asCondition(first)));
+        while (reader.takeKeyword(keyword)) {
+            reader.requireRightHandSide();
+            terms.add(asCondition(term.get()));
+        }
+        return new Truth(join.apply(terms));
+    }
+
+    private Operand term() {
+        if (reader.takeKeyword("NOT")) {
+            reader.enter();
+            Condition term = asCondition(term());
+            reader.leave();
+            return new Truth(new Condition.Not(term));
+        }
+        Operand left = operand();
+        boolean isCompared =
+                comparator() != null
+                        || Stream.of("IS", "NOT", "BETWEEN", "IN")
+                                .anyMatch(reader.peek()::isKeyword);
+        return isCompared ? new Truth(simplified(checked(comparison(left)))) : left;
+    }
+
+    /// Rewrites a comparison to the form in which the planner recognizes key conditions.
+    private static Condition simplified(Condition condition) {
+        return switch (condition) {
+            case Condition.In(Operand value, List<Operand> candidates)
+                    when candidates.size() == 1 ->
+                    new Condition.Comparison(Comparator.EQUAL, value, candidates.getFirst());
+            case Condition.Comparison(Comparator comparator, Constant value, Truth test) ->
+                    simplified(new Condition.Comparison(comparator.mirrored(), test, value));
+            case Condition.Comparison(
+                            Comparator comparator,
+                            Truth(Condition test),
+                            Constant(BoolValue(boolean wanted))) ->
+                    negated((comparator == Comparator.EQUAL) != wanted, test);
+            default -> condition;
+        };
     }
 
     private static Condition checked(Condition condition) {
@@ -92,7 +113,6 @@ final class WhereParser {
             Operand low = operand();
             reader.expectKeyword("AND");
             Operand high = operand();
-            requireValues(List.of(low, high));
             return negated(isNegated, new Condition.Between(left, low, high));
         }
         if (reader.takeKeyword("IN")) {
@@ -105,19 +125,7 @@ final class WhereParser {
         reader.next();
         reader.requireRightHandSide();
         Operand right = operand();
-        requireValues(List.of(right));
         return new Condition.Comparison(comparator, left, right);
-    }
-
-    /// The result of a boolean function cannot be an operand.
-    private static void requireValues(List<Operand> operands) {
-        for (Operand operand : operands) {
-            if (operand instanceof FunctionCall call && call.function() != Function.SIZE) {
-                throw new InvalidArgumentException(
-                        "The function is not allowed to be used this way in an expression; function: "
-                                + call.function().functionName());
-            }
-        }
     }
 
     private static Condition negated(boolean isNegated, Condition condition) {
@@ -183,7 +191,6 @@ final class WhereParser {
             candidates.add(operand());
         } while (reader.take(","));
         reader.expect(isBracket ? "]" : ")", isBracket ? "RIGHT_BRACKET" : "RIGHT_PAREN");
-        requireValues(candidates);
         if (candidates.size() > Limits.IN_OPERANDS_MAX) {
             throw new InvalidArgumentException(
                     "The IN operator is provided with too many operands; number of operands: "
@@ -196,8 +203,16 @@ final class WhereParser {
         if (reader.isAtValue()) {
             return new Constant(reader.value());
         }
+        if (reader.take("(")) {
+            Operand inner = expression();
+            reader.expect(")", "RIGHT_PAREN");
+            return inner;
+        }
         if (reader.isAtCall()) {
-            return call();
+            FunctionCall call = call();
+            return call.function() == Function.SIZE
+                    ? call
+                    : new Truth(checked(new Condition.Test(call)));
         }
         return new PathOperand(reader.path());
     }
@@ -214,7 +229,6 @@ final class WhereParser {
         }
         reader.expect(")", "RIGHT_PAREN");
         reader.leave();
-        requireValues(arguments);
         return new FunctionCall(function, arguments);
     }
 

@@ -3,11 +3,13 @@ package io.kvasir.router.dynamodb.operation.partiql;
 import io.kvasir.model.Limits;
 import io.kvasir.model.capacity.CapacityUnits;
 import io.kvasir.model.capacity.ReadMode;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.partiql.Returning;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.table.ItemKeys;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableUnits;
 import io.kvasir.partiql.KeyedSelect;
@@ -25,6 +27,7 @@ import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity.Use;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.Requests;
+import io.kvasir.router.dynamodb.operation.transaction.KeyErrors;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.routing.request.ReadOptions;
@@ -40,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The handler of ExecuteTransaction: either snapshot reads, or atomic writes and checks.
 record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte[]> {
@@ -67,7 +71,7 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
         List<Statement> statements = statements(given);
         long reads = statements.stream().filter(Statement.Select.class::isInstance).count();
         if (reads == statements.size()) {
-            return read(call, request, statements);
+            return read(call, request, selects(call, statements));
         }
         if (reads > 0) {
             throw DynamoDbException.validation(
@@ -97,11 +101,26 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
                 "Validation failed in TransactStatements[" + statement + "]: " + message);
     }
 
-    private byte[] read(Call call, Structure request, List<Statement> statements) {
+    private List<KeyedSelect> selects(Call call, List<Statement> statements) {
         List<KeyedSelect> selects = new ArrayList<>();
+        KeyErrors errors = new KeyErrors();
         for (int i = 0; i < statements.size(); i++) {
-            selects.add(keyed(call, i, (Statement.Select) statements.get(i)));
+            Statement.Select select = (Statement.Select) statements.get(i);
+            if (select.index().isPresent()) {
+                throw invalid(i, "Reads on indices are not supported within transactions.");
+            }
+            Table table = table(call, select, errors);
+            if (table != null) {
+                KeyedSelect keyed = keyed(i, select, table);
+                errors.check(() -> ItemKeys.ofKey(table, keyed.request().key()));
+                selects.add(keyed);
+            }
         }
+        errors.finish();
+        return selects;
+    }
+
+    private byte[] read(Call call, Structure request, List<KeyedSelect> selects) {
         TransactGet get = new TransactGet(selects.stream().map(KeyedSelect::request).toList());
         List<Found> found;
         try {
@@ -125,11 +144,20 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
         return reply(request, items, units, Use.READ);
     }
 
-    private KeyedSelect keyed(Call call, int i, Statement.Select select) {
-        if (select.index().isPresent()) {
-            throw invalid(i, "Reads on indices are not supported within transactions.");
+    /// Returns null for a missing table, which becomes the statement's cancellation reason.
+    private @Nullable Table table(Call call, Statement statement, KeyErrors errors) {
+        try {
+            return StatementRunner.table(core, call, statement);
+        } catch (DynamoDbException e) {
+            if (e.error().type() != DynamoDbErrorType.RESOURCE_NOT_FOUND) {
+                throw e;
+            }
+            errors.fail(ErrorCode.TABLE_NOT_FOUND, e.error().message());
+            return null;
         }
-        Table table = StatementRunner.table(core, call, select);
+    }
+
+    private static KeyedSelect keyed(int i, Statement.Select select, Table table) {
         try {
             return new KeyedSelect(select, table, ReadOptions.STRONG);
         } catch (InvalidArgumentException e) {
@@ -143,13 +171,18 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
     private byte[] write(
             Call call, Structure request, List<Structure> given, List<Statement> statements) {
         List<Action> actions = new ArrayList<>();
+        KeyErrors errors = new KeyErrors();
         for (int i = 0; i < statements.size(); i++) {
             Statement statement = statements.get(i);
-            requireNoReturning(i, statement);
-            Table table = StatementRunner.table(core, call, statement);
-            requireCondition(i, statement, table);
-            actions.add(StatementRunner.action(statement, table, given.get(i)));
+            Structure members = given.get(i);
+            Table table = table(call, statement, errors);
+            if (table != null) {
+                requireNoReturning(i, statement);
+                requireCondition(i, statement, table);
+                errors.check(() -> actions.add(action(statement, table, members)));
+            }
         }
+        errors.finish();
         TransactWrite write = new TransactWrite(actions, request.text("ClientRequestToken", ""));
         return switch (core.await(call, by -> core.items().transactWrite(write, by))) {
             case TransactionOutcome.Committed committed ->
@@ -160,6 +193,26 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
                             ErrorMapping.exception(failed.failure()),
                             actions.stream().map(Action::table).toList());
         };
+    }
+
+    /// @throws InvalidArgumentException if the statement names no single item, or changes its key
+    private Action action(Statement statement, Table table, Structure members) {
+        try {
+            switch (statement) {
+                case Statement.Update update -> update.keyed(table.keySchema());
+                case Statement.Delete delete -> delete.keyed(table.keySchema());
+                case Statement.Insert _, Statement.Exists _, Statement.Select _ -> {}
+            }
+        } catch (InvalidArgumentException e) {
+            throw new InvalidArgumentException(
+                    "The provided key element does not match the schema");
+        }
+        Action action = StatementRunner.action(statement, table, members);
+        action.globalKey(table);
+        if (action instanceof Action.Update update) {
+            core.expressions().requireKeysUntouched(update.request(), table);
+        }
+        return action;
     }
 
     /// A transaction response cannot carry the values that a write returns.

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /// A collector of invalid keys in a transaction. DynamoDB reports them as cancellation reasons;
 /// only an empty key value fails the request with a ValidationException.
-final class KeyErrors {
+public final class KeyErrors {
     private static final String EMPTY_KEY = "One or more parameter values are not valid.";
 
     private final List<CancellationReason> reasons = new ArrayList<>();
@@ -20,7 +20,7 @@ final class KeyErrors {
     /// Checks the next action.
     ///
     /// @param key computes the action's global key
-    void check(Runnable key) {
+    public void check(Runnable key) {
         try {
             key.run();
             reasons.add(CancellationReason.NONE);
@@ -29,14 +29,17 @@ final class KeyErrors {
             if (message.startsWith(EMPTY_KEY)) {
                 throw DynamoDbException.validation(message);
             }
-            reasons.add(
-                    new CancellationReason(
-                            Optional.of(ErrorCode.INVALID_ARGUMENT), message, Optional.empty()));
+            fail(ErrorCode.INVALID_ARGUMENT, message);
         }
     }
 
+    /// Records the failure of the next action.
+    public void fail(ErrorCode code, String message) {
+        reasons.add(new CancellationReason(Optional.of(code), message, Optional.empty()));
+    }
+
     /// @throws DynamoDbException TransactionCanceledException if any action had an invalid key
-    void finish() {
+    public void finish() {
         if (reasons.stream().anyMatch(reason -> reason.code().isPresent())) {
             throw ErrorMapping.canceled(new TransactionOutcome.Canceled(reasons));
         }
