@@ -44,7 +44,7 @@ public final class ClusterState {
     private boolean recovering;
     private @Nullable String leaderZone;
     private TreePMap<NodeId, Instant> maintenance = TreePMap.empty();
-    private int raisedFactor;
+    private int replicationFactor;
     // Lookup indexes derived from the fields above.
     private TreePSet<TableName> dropping = TreePSet.empty();
     private TreePSet<TableName> changing = TreePSet.empty();
@@ -67,7 +67,7 @@ public final class ClusterState {
         recovering = from.recovering;
         leaderZone = from.leaderZone;
         maintenance = from.maintenance;
-        raisedFactor = from.raisedFactor;
+        replicationFactor = from.replicationFactor;
         nodes = from.nodes;
         tables = from.tables;
         partitions = from.partitions;
@@ -227,9 +227,10 @@ public final class ClusterState {
         return maintenance;
     }
 
-    /// The replication factor that an operator has asked for; 0 if none has.
-    public int raisedFactor() {
-        return raisedFactor;
+    /// The most replicas that a partition was ever assigned, or that an operator has asked for.
+    /// Replay derives it, so the states of earlier releases and recovered states have it too.
+    public int replicationFactor() {
+        return replicationFactor;
     }
 
     /// The nodes being drained.
@@ -377,7 +378,8 @@ public final class ClusterState {
                             until.equals(Instant.EPOCH)
                                     ? maintenance.minus(node)
                                     : maintenance.plus(node, until);
-            case StateRecord.ReplicationFactorPut put -> raisedFactor = put.factor();
+            case StateRecord.ReplicationFactorPut put ->
+                    replicationFactor = Math.max(replicationFactor, put.factor());
         }
     }
 
@@ -390,6 +392,7 @@ public final class ClusterState {
     }
 
     private void putPartition(PartitionEntry entry) {
+        replicationFactor = Math.max(replicationFactor, entry.replicas().size());
         partitions = partitions.plus(entry.id(), entry);
         byStart = byStart.plus(entry.range().start(), entry.id());
         for (ReplicaId replica : entry.replicas()) {
@@ -436,7 +439,7 @@ public final class ClusterState {
                 && recovering == that.recovering
                 && Objects.equals(leaderZone, that.leaderZone)
                 && maintenance.equals(that.maintenance)
-                && raisedFactor == that.raisedFactor
+                && replicationFactor == that.replicationFactor
                 && draining.equals(that.draining);
     }
 

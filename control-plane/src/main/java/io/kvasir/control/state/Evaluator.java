@@ -74,7 +74,7 @@ public final class Evaluator {
             case Command.RaiseReplicationFactor(int factor) ->
                     Evaluation.done(
                             new StateRecord.ReplicationFactorPut(
-                                    Math.max(factor, state.raisedFactor())));
+                                    Math.max(factor, state.replicationFactor())));
         };
     }
 

@@ -70,7 +70,7 @@ public final class StateCodec {
         state.retired().forEach(id -> wire.addRetiredPartitions(id.value()));
         state.leaderZone().ifPresent(wire::setLeaderZone);
         state.maintenance().forEach((node, until) -> wire.addMaintenances(toWire(node, until)));
-        wire.setReplicationFactor(state.raisedFactor());
+        wire.setReplicationFactor(state.replicationFactor());
         state.mark().ifPresent(mark -> wire.setCluster(toWire(mark)));
         return wire.build().toByteArray();
     }

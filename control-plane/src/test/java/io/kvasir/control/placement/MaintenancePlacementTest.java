@@ -2,7 +2,9 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
+import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.StateCodec;
 import java.time.Duration;
@@ -48,7 +50,22 @@ class MaintenancePlacementTest {
                 .hasSize(8)
                 .allMatch(action -> action.reason().startsWith("1 replicas of 3"));
         assertThat(plan.underReplicated()).isEqualTo(20);
-        assertThat(StateCodec.snapshot(StateCodec.snapshot(cluster.state())).raisedFactor())
+        assertThat(StateCodec.snapshot(StateCodec.snapshot(cluster.state())).replicationFactor())
                 .isEqualTo(3);
+    }
+
+    @Test
+    void keepsTheFactorThatPartitionsHadUnderALowerSetting() {
+        cluster.addNodes(3, "");
+        cluster.place(List.of(List.of(0, 1, 2)));
+        cluster.wipe(2);
+
+        cluster.submit(cluster.plan(64));
+        ClusterState restarted = StateCodec.snapshot(StateCodec.snapshot(cluster.state()));
+
+        assertThat(cluster.first().replicas()).hasSize(2);
+        assertThat(new PlacementLimits(1, 1, 0, 64).replicationFactor(restarted)).isEqualTo(3);
+        cluster.submit(cluster.plan(64));
+        assertThat(cluster.first().replicas()).isEqualTo(cluster.replicas(0, 1, 2));
     }
 }

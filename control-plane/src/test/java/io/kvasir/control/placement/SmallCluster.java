@@ -41,7 +41,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// A hand-built cluster whose nodes carry out each plan before the next. Disk and load rebalancing
 /// is off.
@@ -62,6 +65,10 @@ final class SmallCluster {
 
     private final List<Node> nodes = new ArrayList<>();
     private final Set<NodeId> silent = new HashSet<>();
+    private final Set<NodeId> full = new HashSet<>();
+    private final Set<NodeId> corrupt = new HashSet<>();
+    private final Set<NodeId> lagging = new HashSet<>();
+    private Optional<List<ReplicaId>> members = Optional.empty();
     private Optional<Map<Integer, TableSize>> sizes = Optional.empty();
     private final Map<NodeId, Level> levels = new HashMap<>();
     private ClusterState state = ClusterState.EMPTY;
@@ -96,6 +103,68 @@ final class SmallCluster {
     /// Silences the node for longer than `repair-after`.
     void silence(int index) {
         silent.add(node(index));
+    }
+
+    void fillDisk(int index) {
+        full.add(node(index));
+    }
+
+    /// Quarantines the node's replicas, which still follow their leaders.
+    void corrupt(int index) {
+        corrupt.add(node(index));
+    }
+
+    /// Restarts the node with an empty disk.
+    void wipe(int index) {
+        nodes.set(index, PlannerTest.nodeOf("n" + index, "new", ""));
+        submit(new Command.RegisterNode(nodes.get(index)));
+    }
+
+    /// Lets the replicas of these nodes, and no others, fall behind.
+    void lag(int... indexes) {
+        lagging.clear();
+        IntStream.of(indexes).mapToObj(this::node).forEach(lagging::add);
+    }
+
+    /// Fixes the members that leaders report, whatever is planned. A new leader reports none.
+    void members(int... indexes) {
+        members = Optional.of(replicas(indexes));
+    }
+
+    List<ReplicaId> replicas(int... indexes) {
+        return IntStream.of(indexes)
+                .mapToObj(nodes::get)
+                .map(node -> new ReplicaId(node.id(), node.storageId()))
+                .toList();
+    }
+
+    PartitionEntry first() {
+        return state.partitions().values().iterator().next();
+    }
+
+    /// Assigns the first partition to these nodes.
+    void assign(int... indexes) {
+        submit(
+                new Command.ChangeReplicas(
+                        first().id(),
+                        first().replicas(),
+                        replicas(indexes),
+                        first().preferredLeader()));
+    }
+
+    void maintain(int index) {
+        submit(new Command.SetMaintenance(node(index), snapshot().now().plus(Duration.ofDays(1))));
+    }
+
+    /// The same reports, on later clocks.
+    ClusterSnapshot snapshotAfter(Duration time) {
+        ClusterSnapshot now = snapshot();
+        return new ClusterSnapshot(
+                state,
+                now.observed(),
+                NOW_NANOS + time.toNanos(),
+                SILENCE_MAX.plus(time),
+                now.now().plus(time));
     }
 
     /// Gives this node, and no other, a slow disk.
@@ -148,7 +217,7 @@ final class SmallCluster {
     }
 
     Plan plan(int actionsMax) {
-        int replicas = state.partitions().values().iterator().next().replicas().size();
+        int replicas = first().replicas().size();
         return Planner.plan(
                 snapshot(),
                 new PlacementLimits(replicas, replicas, 0, actionsMax, ELASTIC),
@@ -158,7 +227,12 @@ final class SmallCluster {
     ClusterSnapshot snapshot() {
         Map<NodeId, List<ReplicaReport>> reports = new HashMap<>();
         for (PartitionEntry entry : state.partitions().values()) {
-            reports.computeIfAbsent(leader(entry), _ -> new ArrayList<>()).add(report(entry));
+            reports.computeIfAbsent(leader(entry), _ -> new ArrayList<>())
+                    .add(report(entry, ReplicaStatus.Role.LEADER));
+            for (NodeId node : corrupt) {
+                reports.computeIfAbsent(node, _ -> new ArrayList<>())
+                        .add(report(entry, ReplicaStatus.Role.STOPPED));
+            }
         }
         Observed observed = Observed.since(0);
         for (int ago = slow.isPresent() ? 4 : 0; ago >= 0; ago--) {
@@ -170,7 +244,7 @@ final class SmallCluster {
                                                     node,
                                                     NOW_NANOS - ago,
                                                     reports.getOrDefault(node.id(), List.of()),
-                                                    NodeCapacity.UNKNOWN,
+                                                    capacity(node.id()),
                                                     levels.getOrDefault(node.id(), Level.OF_BUILD))
                                             .withDelays(delays(node.id())));
                 }
@@ -179,6 +253,13 @@ final class SmallCluster {
         }
         return new ClusterSnapshot(
                 state, observed, NOW_NANOS, SILENCE_MAX, Instant.EPOCH.plusNanos(NOW_NANOS), zones);
+    }
+
+    private NodeCapacity capacity(NodeId node) {
+        return full.contains(node)
+                ? new NodeCapacity(
+                        800 << 20, 170 << 20, OptionalInt.empty(), OptionalDouble.empty(), 0)
+                : NodeCapacity.UNKNOWN;
     }
 
     private NodeDelays delays(NodeId node) {
@@ -192,19 +273,21 @@ final class SmallCluster {
     }
 
     private List<ReplicaId> following(PartitionEntry entry) {
-        return entry.replicas().stream().filter(each -> !silent.contains(each.node())).toList();
+        return members.orElse(entry.replicas()).stream()
+                .filter(each -> !silent.contains(each.node()) && !lagging.contains(each.node()))
+                .toList();
     }
 
-    private ReplicaReport report(PartitionEntry entry) {
+    ReplicaReport report(PartitionEntry entry, ReplicaStatus.Role role) {
         return ReplicaReports.of(
                 entry.id(),
                 entry.epoch(),
-                ReplicaStatus.Role.LEADER,
+                role,
                 1,
                 1,
                 1,
                 0,
-                entry.replicas(),
+                members.orElse(entry.replicas()),
                 following(entry),
                 List.of(),
                 entry.range(),

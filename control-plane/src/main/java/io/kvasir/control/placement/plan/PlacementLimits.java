@@ -31,9 +31,9 @@ public record PlacementLimits(
         require("actionsMax", actionsMax, 1, Integer.MAX_VALUE);
     }
 
-    /// The setting, unless an operator has raised it.
+    /// The cluster's factor, which the setting can raise but not lower.
     public int replicationFactor(ClusterState state) {
-        return Math.max(replicationFactor, state.raisedFactor());
+        return Math.max(replicationFactor, state.replicationFactor());
     }
 
     private static void require(String name, int value, int min, int max) {
