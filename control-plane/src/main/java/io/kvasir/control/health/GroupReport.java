@@ -32,6 +32,15 @@ public record GroupReport(
                 replica.rules());
     }
 
+    /// Whether the leader has committed in its term. Until then it reports no members.
+    public boolean isReady() {
+        return !members.isEmpty();
+    }
+
+    public boolean hasMemberOn(NodeId node) {
+        return members.stream().anyMatch(member -> member.node().equals(node));
+    }
+
     /// Whether the replica is a member and caught up.
     public boolean isFollowedBy(ReplicaId replica) {
         return members.contains(replica) && caughtUp.contains(replica);

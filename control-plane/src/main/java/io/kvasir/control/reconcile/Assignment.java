@@ -16,6 +16,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,12 +121,18 @@ public record Assignment(
         boolean mayRunUnreported =
                 entry.replicas().stream()
                         .anyMatch(each -> snapshot.health(each.node()) == NodeHealth.UNKNOWN);
-        return mayRunUnreported
-                ? List.of()
-                : members(
-                        entry.replicas(),
-                        snapshot.group(entry.id()).map(GroupReport::members).orElse(List.of()),
-                        replica -> runs(snapshot, entry, replica));
+        if (mayRunUnreported) {
+            return List.of();
+        }
+        List<ReplicaId> present =
+                snapshot.group(entry.id()).map(GroupReport::members).orElse(List.of());
+        // Leaders add replicas in this order, and would never get past one that is down.
+        List<ReplicaId> wanted = new ArrayList<>(entry.replicas());
+        wanted.sort(
+                Comparator.comparing(each ->
+                        !present.contains(each)
+                                && snapshot.health(each.node()) == NodeHealth.DEAD));
+        return members(wanted, present, replica -> runs(snapshot, entry, replica));
     }
 
     /// The group's next configuration. A replica is added only once its node reports it running: a

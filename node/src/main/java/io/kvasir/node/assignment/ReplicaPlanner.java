@@ -246,26 +246,26 @@ public final class ReplicaPlanner {
             return old != null ? without(members, old) : with(members, add);
         }
         for (ReplicaId member : members) {
-            if (!wanted.contains(member) && !member.equals(self)) {
-                return allCaughtUp(wanted, status) || isRemovableWhileSilent(member, wanted, status)
-                        ? without(members, member)
-                        : null;
+            if (!wanted.contains(member)
+                    && !member.equals(self)
+                    && isRemovable(member, wanted, status)) {
+                return without(members, member);
             }
         }
         return null;
     }
 
     /// A silent member only enlarges the quorum, provided that a majority of the desired members
-    /// has caught up.
-    private boolean isRemovableWhileSilent(
-            ReplicaId member, List<ReplicaId> wanted, ReplicaStatus status) {
+    /// has caught up. A responsive one stays until all have, or a quorum of the present members.
+    private boolean isRemovable(ReplicaId member, List<ReplicaId> wanted, ReplicaStatus status) {
         long caughtUp =
                 wanted.stream()
                         .filter(each -> each.equals(self) || isCaughtUp(each, status))
                         .count();
         FollowerProgress follower = status.followers().get(member);
-        return (follower == null || follower.silentNanos() > FOLLOWER_SILENT_NANOS_MAX)
-                && 2 * caughtUp > wanted.size();
+        boolean silent = follower == null || follower.silentNanos() > FOLLOWER_SILENT_NANOS_MAX;
+        return caughtUp == wanted.size()
+                || 2 * caughtUp > (silent ? wanted.size() : status.members().size());
     }
 
     private static @Nullable ReplicaId sameNode(List<ReplicaId> members, NodeId node) {

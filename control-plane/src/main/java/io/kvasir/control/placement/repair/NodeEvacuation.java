@@ -12,7 +12,6 @@ import io.kvasir.control.placement.plan.Targets;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
-import io.kvasir.model.partition.ReplicaId;
 import java.util.Optional;
 
 /// The planner that moves replicas off lost nodes, then off draining ones. The new replica is added
@@ -59,9 +58,8 @@ public final class NodeEvacuation {
 
     private boolean isLost(NodeId node) {
         ClusterSnapshot snapshot = overview.snapshot();
-        return snapshot.maintenanceEnd(node).isEmpty()
-                && snapshot.observed().silentNanos(node, snapshot.nowNanos())
-                        > Math.max(limits.repairAfter().toNanos(), snapshot.silenceMax().toNanos());
+        return snapshot.observed().silentNanos(node, snapshot.nowNanos())
+                > Math.max(limits.repairAfter().toNanos(), snapshot.silenceMax().toNanos());
     }
 
     /// @param silent the node sends no heartbeats; it may still be replicating, if it is or was cut
@@ -71,7 +69,9 @@ public final class NodeEvacuation {
             if (draft.isFull()) {
                 return;
             }
-            if (silent && isFollowed(seen, from)) {
+            if (silent && isAwaited(seen, from)) {
+                draft.reject(seen.id(), from, "the node is in maintenance");
+            } else if (silent && isFollowed(seen, from)) {
                 draft.reject(
                         seen.id(),
                         from,
@@ -80,6 +80,13 @@ public final class NodeEvacuation {
                 consider(seen, from, reason);
             }
         }
+    }
+
+    /// Maintenance keeps only members. An unfinished copy may be the repair of another node.
+    private boolean isAwaited(PartitionView seen, NodeId node) {
+        GroupReport group = seen.group();
+        return overview.snapshot().maintenanceEnd(node).isPresent()
+                && (group == null || group.hasMemberOn(node));
     }
 
     private static boolean isFollowed(PartitionView seen, NodeId node) {
@@ -92,7 +99,7 @@ public final class NodeEvacuation {
     private void consider(PartitionView seen, NodeId from, String reason) {
         PartitionEntry entry = seen.entry();
         GroupReport group = seen.group();
-        if (entry.isForming() || group == null) {
+        if (entry.isForming() || group == null || !group.isReady()) {
             draft.reject(entry.id(), from, "no live leader has reported the group");
             return;
         }
@@ -100,7 +107,7 @@ public final class NodeEvacuation {
             draft.reject(entry.id(), from, "it is being merged with a neighbour");
             return;
         }
-        if (moves.isMoving(entry) || otherReplicasChanging(entry, group, from)) {
+        if (moves.isMoving(entry) || waitsForOthers(seen, group, from)) {
             draft.reject(entry.id(), from, "another membership change is in progress");
             return;
         }
@@ -122,17 +129,14 @@ public final class NodeEvacuation {
         overview.given(to.get().id(), entry);
     }
 
-    /// The departing replica and other lost ones may be down while the group has a quorum. All
-    /// other replicas must be caught-up members.
-    private boolean otherReplicasChanging(PartitionEntry entry, GroupReport group, NodeId from) {
-        for (ReplicaId replica : entry.replicas()) {
-            if (!replica.node().equals(from)
-                    && !group.isFollowedBy(replica)
-                    && !isLost(replica.node())) {
-                return true;
-            }
-        }
-        return false;
+    /// A working replica moves only once the others are caught up or lost. Replacing one that is
+    /// out can only strengthen the quorum, so that waits for no member.
+    private boolean waitsForOthers(PartitionView seen, GroupReport group, NodeId from) {
+        boolean works = isFollowed(seen, from);
+        return seen.entry().replicas().stream()
+                .filter(each -> !each.node().equals(from) && !group.isFollowedBy(each))
+                .filter(each -> !isLost(each.node()) || isAwaited(seen, each.node()))
+                .anyMatch(each -> works || !group.members().contains(each));
     }
 
     private Optional<Node> target(PartitionEntry entry, NodeId from) {

@@ -24,9 +24,10 @@ import java.util.stream.Stream;
 
 /// The planner that replaces lost and corrupt replicas in two steps, chosen from the observed
 /// membership. First it removes a replica whose node came back with another storage id: its votes
-/// are lost, so it must not vote again under the same name. A corrupt replica is removed once all
-/// others are caught up, and its node then deletes it. Second, once the leader reports the removal,
-/// it adds a new replica. If the group is already short of replicas, the new one is added first.
+/// are lost, so it must not vote again under the same name. A corrupt replica is removed once
+/// enough others are caught up, and its node then deletes it. Second, once the leader reports the
+/// removal, it adds a new replica. If the group is already short of replicas, the new one is added
+/// first.
 public final class ReplicaRepair {
     private final Overview overview;
     private final PlacementLimits limits;
@@ -82,7 +83,7 @@ public final class ReplicaRepair {
             return;
         }
         GroupReport group = seen.group();
-        if (group == null) {
+        if (group == null || !group.isReady()) {
             draft.reject(subject, entry.replicas(), "no live leader has reported the group");
             return;
         }
@@ -127,13 +128,19 @@ public final class ReplicaRepair {
         return Optional.empty();
     }
 
-    /// Waits for the others to catch up, since a corrupt replica may hold entries that they lack.
+    /// Waits for all others or a sound majority to catch up, since a corrupt replica may hold
+    /// entries that they lack.
     private void removeCorrupt(PartitionEntry entry, ReplicaId corrupt, GroupReport group) {
         boolean othersHaveAll =
                 entry.replicas().stream()
                         .filter(replica -> !replica.equals(corrupt))
                         .allMatch(replica -> group.caughtUp().contains(replica));
-        if (othersHaveAll) {
+        long sound =
+                entry.replicas().stream()
+                        .filter(each ->
+                                group.isFollowedBy(each) && !overview.isCorrupt(entry.id(), each))
+                        .count();
+        if (othersHaveAll || 2 * sound > group.members().size()) {
             remove(entry, corrupt, group, corrupt + " is damaged");
         } else {
             draft.reject(
