@@ -1,6 +1,5 @@
 package io.kvasir.control.service;
 
-import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.operation.ClusterOperation;
@@ -18,6 +17,7 @@ import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.Reply;
 import io.kvasir.control.state.SplitEntry;
+import io.kvasir.control.verdict.StopWaits;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
@@ -73,7 +73,7 @@ public final class OperatorCalls {
         this.commands = commands;
         this.reconciler = reconciler;
         this.clock = clock;
-        this.maintenance = new MaintenanceCalls(cluster, gate, commands);
+        this.maintenance = new MaintenanceCalls(cluster, gate, commands, new StopWaits());
     }
 
     OperationResponse split(SplitPartitionRequest request) throws InterruptedException {
@@ -360,7 +360,7 @@ public final class OperatorCalls {
                     "it is not known yet whether node " + node + " is running; retry in a moment");
         }
         Overview.of(snapshot).partitions().stream()
-                .filter(seen -> seen.group() != null && isMember(node, seen.group()))
+                .filter(seen -> seen.group() != null && seen.group().hasMemberOn(node))
                 .findFirst()
                 .ifPresent(seen -> {
                     throw new RequestFailedException(
@@ -368,10 +368,6 @@ public final class OperatorCalls {
                             "node " + node + " is still a member of " + seen.id());
                 });
         return new Command.RemoveNode(node);
-    }
-
-    private static boolean isMember(NodeId node, GroupReport group) {
-        return group.members().stream().anyMatch(member -> member.node().equals(node));
     }
 
     ListOperationsResponse operations() {

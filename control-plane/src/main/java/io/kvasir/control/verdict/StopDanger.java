@@ -1,0 +1,117 @@
+package io.kvasir.control.verdict;
+
+import io.kvasir.control.health.GroupReport;
+import io.kvasir.control.health.NodeDelays;
+import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.HealthReports;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The reason why some partitions would accept no writes without a node and those in maintenance.
+///
+/// @param partitions how many are affected
+/// @param lasting whether it remains even once all leaders are elected and replicas have caught up
+public record StopDanger(String reason, int partitions, boolean lasting) {
+    /// A replica's use to a quorum, in rising order.
+    private enum Fitness {
+        OUT,
+        FULL,
+        BEHIND,
+        FIT
+    }
+
+    /// Empty if writes would continue.
+    public static Optional<StopDanger> of(ClusterSnapshot snapshot, NodeId node) {
+        return Stream.of(Fitness.OUT, Fitness.FULL, Fitness.BEHIND)
+                .flatMap(unfit -> without(snapshot, node, unfit).stream())
+                .findFirst();
+    }
+
+    /// The danger if only replicas that are better than `unfit` count.
+    private static Optional<StopDanger> without(
+            ClusterSnapshot snapshot, NodeId node, Fitness unfit) {
+        Set<NodeId> blamed = new TreeSet<>();
+        List<PartitionId> endangered = new ArrayList<>();
+        for (PartitionEntry entry : snapshot.state().partitions().values()) {
+            // A replica that moves away is still a member, and a new one may join at any moment.
+            List<ReplicaId> members =
+                    snapshot.group(entry.id())
+                            .filter(GroupReport::isReady)
+                            .map(GroupReport::members)
+                            .orElse(entry.replicas());
+            List<ReplicaId> others =
+                    members.stream().filter(each -> !each.node().equals(node)).toList();
+            if (others.size() == members.size() && !entry.isOn(node)) {
+                continue;
+            }
+            long fit =
+                    others.stream()
+                            .filter(each ->
+                                    fitness(snapshot, entry.id(), each).compareTo(unfit) > 0)
+                            .count();
+            if (2 * fit <= others.size() + 1) {
+                endangered.add(entry.id());
+                others.stream()
+                        .filter(each -> fitness(snapshot, entry.id(), each) == unfit)
+                        .forEach(each -> blamed.add(each.node()));
+            }
+        }
+        if (endangered.isEmpty()) {
+            return Optional.empty();
+        }
+        String reason =
+                "not safe to stop %s: %s would %s"
+                        .formatted(
+                                node,
+                                HealthReports.named("partition", endangered),
+                                effect(unfit, blamed));
+        return Optional.of(new StopDanger(reason, endangered.size(), unfit != Fitness.BEHIND));
+    }
+
+    private static String effect(Fitness unfit, Set<NodeId> blamed) {
+        String nodes = HealthReports.named("node", blamed);
+        if (blamed.isEmpty()) {
+            return "have no quorum, since there are too few replicas; drain the node, or raise the replication factor";
+        }
+        if (unfit == Fitness.FULL) {
+            return "reject writes, since the disk is nearly full on "
+                    + nodes
+                    + "; free space there first. If most disks are full, enlarge them without maintenance, stopping one node at a time with SIGTERM";
+        }
+        return "have no quorum, since "
+                + nodes
+                + (unfit == Fitness.OUT
+                        ? " may be down, corrupt or in maintenance"
+                        : " may be down or behind");
+    }
+
+    private static Fitness fitness(
+            ClusterSnapshot snapshot, PartitionId partition, ReplicaId replica) {
+        Optional<NodeReport> report = snapshot.observed().report(replica.node());
+        if (snapshot.health(replica.node()) == NodeHealth.DEAD
+                || report.flatMap(NodeReport::delays).filter(NodeDelays::stopping).isPresent()
+                || snapshot.maintenanceEnd(replica.node()).isPresent()
+                || snapshot.isLost(replica)
+                || snapshot.isCorrupt(partition, replica)) {
+            return Fitness.OUT;
+        }
+        if (report.map(NodeReport::capacity)
+                .filter(disk -> disk.diskFreeBytes() < disk.resumeBytes())
+                .isPresent()) {
+            return Fitness.FULL;
+        }
+        boolean follows =
+                snapshot.group(partition).filter(group -> group.isFollowedBy(replica)).isPresent();
+        return follows && report.isPresent() ? Fitness.FIT : Fitness.BEHIND;
+    }
+}
