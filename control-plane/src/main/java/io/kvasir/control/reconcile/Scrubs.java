@@ -14,8 +14,10 @@ import io.kvasir.proto.internal.v1.ScrubOrder;
 import io.kvasir.proto.internal.v1.ScrubRecord;
 import io.kvasir.proto.internal.v1.ScrubReport;
 import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.Scrub;
 import io.kvasir.proto.v1.ScrubPartitionsResponse;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +26,14 @@ import java.util.stream.Stream;
 
 /// The relay of scrub reports and operators' requests to the partitions' leaders.
 public final class Scrubs {
+    /// Allows for many hourly retries, and for the other scrubs of the leader's node.
+    private static final Duration INCOMPLETE_MAX = Duration.ofDays(1);
+
     private final Map<NodeId, Map<Long, ScrubReport>> reports = new HashMap<>();
     private final Map<Long, ScrubRecord> latest = new HashMap<>();
+
+    /// The end of the first of each partition's consecutive incomplete scrubs.
+    private final Map<Long, Long> incompleteSinceMs = new HashMap<>();
 
     /// The `first_slice_min` of each request; 0 until the partition's leader has reported.
     private final Map<Long, Long> requested = new HashMap<>();
@@ -42,6 +50,11 @@ public final class Scrubs {
             }
             ScrubRecord record = report.getRecord();
             latest.put(id, record);
+            if (record.getLast().getResult() == Scrub.Result.INCOMPLETE) {
+                incompleteSinceMs.putIfAbsent(id, record.getLast().getFinishedMs());
+            } else {
+                incompleteSinceMs.remove(id);
+            }
             requested.replace(id, 0L, record.getSlice() + 1);
             requested.computeIfPresent(id, (_, min) -> min > record.getFirstSlice() ? min : null);
             if (record.getRunning() || requested.containsKey(id)) {
@@ -85,6 +98,42 @@ public final class Scrubs {
 
     public synchronized Stream<HealthProblem> problems(ClusterSnapshot snapshot) {
         latest.keySet().removeIf(id -> snapshot.state().isGone(new PartitionId(id)));
+        incompleteSinceMs.keySet().retainAll(latest.keySet());
+        return Stream.concat(withoutMajority(snapshot), incomplete(snapshot));
+    }
+
+    /// Any restart can interrupt a scrub, so the verdict changes only once one is overdue.
+    private Stream<HealthProblem> incomplete(ClusterSnapshot snapshot) {
+        long dueMs = snapshot.now().minus(INCOMPLETE_MAX).toEpochMilli();
+        List<Long> overdue = ids(snapshot).filter(id -> isUnfinishedSince(id, dueMs)).toList();
+        List<Long> named =
+                overdue.isEmpty()
+                        ? ids(snapshot).filter(incompleteSinceMs::containsKey).toList()
+                        : overdue;
+        if (named.isEmpty()) {
+            return Stream.empty();
+        }
+        HealthProblem problem =
+                HealthReports.degraded(
+                        "scrub-incomplete",
+                        HealthReports.named(
+                                        "partition", named.stream().map(PartitionId::new).toList())
+                                + " with an incomplete scrub"
+                                + (overdue.isEmpty() ? "" : " for more than a day"),
+                        "start all nodes and run `kvasir partition scrub`; if that does not help, check the logs and disks of the replicas' nodes");
+        return Stream.of(
+                overdue.isEmpty()
+                        ? problem.toBuilder().setVerdict(HealthReport.Verdict.HEALTHY).build()
+                        : problem);
+    }
+
+    private boolean isUnfinishedSince(long id, long ms) {
+        ScrubRecord record = latest.getOrDefault(id, ScrubRecord.getDefaultInstance());
+        return incompleteSinceMs.getOrDefault(id, ms) < ms
+                || (record.getRunning() && record.getStartedMs() < ms);
+    }
+
+    private Stream<HealthProblem> withoutMajority(ClusterSnapshot snapshot) {
         List<PartitionId> split =
                 ids(snapshot)
                         .filter(id -> status(id).getResult() == Scrub.Result.NO_MAJORITY)
