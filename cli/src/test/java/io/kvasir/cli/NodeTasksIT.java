@@ -32,6 +32,11 @@ class NodeTasksIT extends OperatorTasks {
         startLoad();
         assertThat(run("node maintenance node-1 --for 10m").err()).contains("too few replicas");
         assertThat(run("cluster replication-factor 5").err()).contains("there are 3");
+        Ran unknown = run("node drain node1 --wait");
+        assertThat(unknown.status()).isZero();
+        assertThat(List.of(unknown.err(), run("node drain node1").err()))
+                .allSatisfy(err ->
+                        assertThat(err).contains("nothing was drained", "node-1, node-2, node-3"));
 
         growToThreeThroughACrash();
         ServerProcess away = twoOperatorsGetOneNode();

@@ -5,6 +5,7 @@ import io.kvasir.cli.option.WaitLimit;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ClusterAdmin;
 import io.kvasir.client.KvasirException;
+import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.NodeStatus;
 import io.kvasir.proto.v1.PartitionStatus;
@@ -29,7 +30,15 @@ public record DrainWait(ClusterAdmin admin, String node, Screen screen) {
                                 .filter(each -> each.getNode().getId().equals(node))
                                 .findFirst();
                 if (status.isEmpty()) {
-                    screen.warn("the cluster has no node " + node);
+                    // The chart's hook also drains pods that never registered, so this is no
+                    // failure.
+                    List<String> known =
+                            cluster.getNodesList().stream()
+                                    .map(each -> each.getNode().getId())
+                                    .toList();
+                    screen.warn(
+                            "the cluster has no node %s, so nothing was drained; %s"
+                                    .formatted(node, HealthReports.knownNodes(known)));
                     return 0;
                 }
                 if (!status.get().getDraining() && !shown.isEmpty()) {

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 /// Builders of health reports, shared by the control plane and by those who cannot reach it.
 public final class HealthReports {
     private static final int NAMED_MAX = 5;
+    private static final int KNOWN_NODES_MAX = 30;
 
     private HealthReports() {}
 
@@ -66,11 +67,21 @@ public final class HealthReports {
 
     /// Such as `node n1` or `nodes n1, n2, n3, n4, n5 and 2 more`.
     public static String named(String noun, Collection<?> subjects) {
-        int more = subjects.size() - NAMED_MAX;
+        return named(noun, subjects, NAMED_MAX);
+    }
+
+    /// The cluster's nodes, for an operator who has named another.
+    public static String knownNodes(Collection<?> nodes) {
+        return "the cluster has "
+                + (nodes.isEmpty() ? "no nodes" : named("node", nodes, KNOWN_NODES_MAX));
+    }
+
+    private static String named(String noun, Collection<?> subjects, int max) {
+        int more = subjects.size() - max;
         return noun
                 + (subjects.size() == 1 ? " " : "s ")
                 + subjects.stream()
-                        .limit(NAMED_MAX)
+                        .limit(max)
                         .map(String::valueOf)
                         .collect(Collectors.joining(", "))
                 + (more > 0 ? " and " + more + " more" : "");

@@ -4,6 +4,7 @@ import io.kvasir.control.state.StateRecord.NodeMarked;
 import io.kvasir.control.state.StateRecord.NodeRemoved;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.proto.HealthReports;
 import java.time.Instant;
 
 /// The evaluation of commands that drain, maintain and remove nodes.
@@ -12,7 +13,7 @@ final class NodeChanges {
 
     static Evaluation mark(ClusterState state, Command.MarkNode mark) {
         if (state.node(mark.node()).isEmpty()) {
-            return unknown(mark.node());
+            return unknown(state, mark.node(), mark.draining() ? "drained" : "changed");
         }
         return state.draining().contains(mark.node()) == mark.draining()
                 ? Evaluation.unchanged(new Reply.Done())
@@ -21,7 +22,7 @@ final class NodeChanges {
 
     static Evaluation maintain(ClusterState state, Command.SetMaintenance set) {
         if (state.node(set.node()).isEmpty()) {
-            return unknown(set.node());
+            return unknown(state, set.node(), "changed");
         }
         return state.maintenance().getOrDefault(set.node(), Instant.EPOCH).equals(set.until())
                 ? Evaluation.unchanged(new Reply.Done())
@@ -30,7 +31,7 @@ final class NodeChanges {
 
     static Evaluation remove(ClusterState state, Command.RemoveNode remove) {
         if (state.node(remove.node()).isEmpty()) {
-            return unknown(remove.node());
+            return unknown(state, remove.node(), "removed");
         }
         int replicas = state.replicasOn(remove.node());
         return replicas > 0
@@ -44,7 +45,10 @@ final class NodeChanges {
                 : Evaluation.done(new NodeRemoved(remove.node()));
     }
 
-    private static Evaluation unknown(NodeId node) {
-        return Evaluator.rejected(ErrorCode.INVALID_ARGUMENT, "there is no node " + node);
+    private static Evaluation unknown(ClusterState state, NodeId node, String effect) {
+        return Evaluator.rejected(
+                ErrorCode.INVALID_ARGUMENT,
+                "there is no node %s, so nothing was %s; %s"
+                        .formatted(node, effect, HealthReports.knownNodes(state.nodes().keySet())));
     }
 }
