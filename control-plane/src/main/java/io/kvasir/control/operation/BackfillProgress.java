@@ -7,6 +7,7 @@ import io.kvasir.model.table.TableSize;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The backfill progress of global indexes added to existing tables, from partition leaders'
 /// reports.
@@ -33,6 +34,15 @@ final class BackfillProgress {
                 now,
                 Optional.empty(),
                 Math.min(total, snapshot.backfilledBytes(table.keyspace(), index.keyspace())),
-                total);
+                total,
+                later -> Ending.Outcome.doneIf(isActive(later, table, index)));
+    }
+
+    private static boolean isActive(ClusterSnapshot snapshot, Table table, Index index) {
+        return Stream.ofNullable(snapshot.state().tables().get(table.name()))
+                .flatMap(entry -> entry.table().indexes().stream())
+                .anyMatch(each ->
+                        each.keyspace().equals(index.keyspace())
+                                && each.state() == Index.State.ACTIVE);
     }
 }

@@ -1,10 +1,8 @@
 package io.kvasir.control.operation;
 
-import io.kvasir.model.partition.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /// A running or ended cluster operation.
 ///
@@ -13,7 +11,6 @@ import java.util.function.Predicate;
 /// @param step the current step, or what it waits for
 /// @param begunAt when it was requested or first seen
 /// @param bytesDone,bytesTotal copy progress; 0 if nothing is copied or it is unknown
-/// @param other the partition that a split creates or a merge removes
 public record ClusterOperation(
         Kind kind,
         String subject,
@@ -23,8 +20,8 @@ public record ClusterOperation(
         Optional<Instant> endedAt,
         long bytesDone,
         long bytesTotal,
-        Optional<PartitionId> other) {
-    /// An operation that involves no second partition.
+        Ending ending) {
+    /// An operation that is only reported, and not followed to its end.
     public ClusterOperation(
             Kind kind,
             String subject,
@@ -34,7 +31,16 @@ public record ClusterOperation(
             Optional<Instant> endedAt,
             long bytesDone,
             long bytesTotal) {
-        this(kind, subject, goal, step, begunAt, endedAt, bytesDone, bytesTotal, Optional.empty());
+        this(
+                kind,
+                subject,
+                goal,
+                step,
+                begunAt,
+                endedAt,
+                bytesDone,
+                bytesTotal,
+                _ -> Ending.Outcome.OPEN);
     }
 
     public enum Kind {
@@ -54,7 +60,11 @@ public record ClusterOperation(
     public record Key(Kind kind, String subject, String goal) {}
 
     public Key key() {
-        return new Key(kind, subject, goal);
+        // The goal of a repair changes with each replica that it removes or adds.
+        return new Key(
+                kind,
+                subject,
+                ending instanceof ReplicaChange change ? "since " + change.version() : goal);
     }
 
     /// The remaining time, estimated from copy progress; -1 if unknown.
@@ -69,12 +79,10 @@ public record ClusterOperation(
 
     ClusterOperation begun(Instant at) {
         return new ClusterOperation(
-                kind, subject, goal, step, at, endedAt, bytesDone, bytesTotal, other);
+                kind, subject, goal, step, at, endedAt, bytesDone, bytesTotal, ending);
     }
 
-    /// @param exists whether a partition currently exists
-    ClusterOperation ended(Instant at, Predicate<PartitionId> exists) {
-        boolean isGivenUp = other.isPresent() && exists.test(other.get()) != (kind == Kind.SPLIT);
+    ClusterOperation ended(Instant at, boolean isGivenUp) {
         return new ClusterOperation(
                 kind,
                 subject,
@@ -84,6 +92,6 @@ public record ClusterOperation(
                 Optional.of(at),
                 isGivenUp ? bytesDone : bytesTotal,
                 bytesTotal,
-                other);
+                ending);
     }
 }

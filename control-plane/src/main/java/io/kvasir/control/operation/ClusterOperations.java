@@ -2,15 +2,15 @@ package io.kvasir.control.operation;
 
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.ReplicaLoad;
-import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.operation.ClusterOperation.Kind;
+import io.kvasir.control.operation.Ending.Outcome;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.SplitEntry;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// A scan that derives the running operations from a cluster snapshot.
+/// A scan that derives the running operations from a cluster snapshot, except for `ReplicaChanges`.
 public final class ClusterOperations {
     /// How long after a split a leaderless child still counts as part of the operation.
     private static final Duration CHILD_WATCHED = Duration.ofMinutes(5);
@@ -41,7 +41,6 @@ public final class ClusterOperations {
                 .values()
                 .forEach(merge -> operations.found.add(of(snapshot, merge)));
         snapshot.state().partitions().values().forEach(operations::partition);
-        snapshot.state().draining().forEach(operations::drain);
         for (TableEntry entry : snapshot.state().tables().values()) {
             operations.found.addAll(BackfillProgress.operations(snapshot, entry.table(), now));
         }
@@ -59,7 +58,7 @@ public final class ClusterOperations {
                 Optional.empty(),
                 0,
                 0,
-                Optional.of(split.child()));
+                created(split.child()));
     }
 
     /// The status of a merge, from the request until it ends.
@@ -96,9 +95,6 @@ public final class ClusterOperations {
             child(entry);
             return;
         }
-        if (!entry.isForming() && !isSame(group.get().members(), entry.replicas())) {
-            found.add(membership(entry, group.get()));
-        }
         Optional<NodeId> preferred =
                 snapshot.wantedLeader(entry)
                         .filter(node -> snapshot.health(node) == NodeHealth.ALIVE)
@@ -115,7 +111,8 @@ public final class ClusterOperations {
                             now,
                             Optional.empty(),
                             0,
-                            0));
+                            0,
+                            later -> transferred(later, entry.id(), preferred.get())));
         }
     }
 
@@ -136,65 +133,20 @@ public final class ClusterOperations {
                             Optional.empty(),
                             0,
                             0,
-                            Optional.of(entry.id())));
+                            created(entry.id())));
         }
     }
 
-    private ClusterOperation membership(PartitionEntry entry, GroupReport group) {
-        TreeSet<ReplicaId> missing = new TreeSet<>(entry.replicas());
-        missing.removeAll(group.members());
-        TreeSet<ReplicaId> surplus = new TreeSet<>(group.members());
-        surplus.removeAll(entry.replicas());
-        boolean lost = surplus.stream().anyMatch(this::isGone) || surplus.isEmpty();
-        ReplicaLoad load = missing.isEmpty() ? ReplicaLoad.NONE : load(entry, missing.first());
-        return new ClusterOperation(
-                lost ? Kind.REPAIR : Kind.MOVE,
-                entry.id().toString(),
-                "replicas on " + entry.replicas().stream().map(ReplicaId::node).toList(),
-                missing.isEmpty()
-                        ? surplus.first().node() + " will be removed"
-                        : missing.first().node() + " is receiving a snapshot",
-                now,
-                Optional.empty(),
-                load.copiedBytes(),
-                load.copiedBytes() == 0
-                        ? 0
-                        : Math.max(load.copiedBytes(), snapshot.storedBytes(entry.id())));
+    private static Ending created(PartitionId child) {
+        return later -> Outcome.doneIf(later.state().partition(child).isPresent());
     }
 
-    private boolean isGone(ReplicaId replica) {
-        return snapshot.isLost(replica)
-                || snapshot.state().node(replica.node()).isEmpty()
-                || snapshot.health(replica.node()) == NodeHealth.DEAD;
-    }
-
-    private ReplicaLoad load(PartitionEntry entry, ReplicaId replica) {
-        return snapshot.observed()
-                .replica(replica.node(), entry.id())
-                .map(ReplicaReport::load)
-                .orElse(ReplicaLoad.NONE);
-    }
-
-    private void drain(NodeId node) {
-        int left = snapshot.state().replicasOn(node);
-        long held =
-                snapshot.observed()
-                        .report(node)
-                        .filter(_ -> snapshot.health(node) == NodeHealth.ALIVE)
-                        .map(report -> (long) report.replicas().size())
-                        .orElse(0L);
-        if (left > 0 || held > 0) {
-            found.add(
-                    new ClusterOperation(
-                            Kind.DRAIN,
-                            node.toString(),
-                            "holds nothing",
-                            held + " replicas remain, " + left + " not yet scheduled to move",
-                            now,
-                            Optional.empty(),
-                            0,
-                            0));
-        }
+    private static Outcome transferred(ClusterSnapshot snapshot, PartitionId id, NodeId to) {
+        Optional<NodeId> leader = snapshot.group(id).map(GroupReport::leader);
+        Optional<NodeId> wanted = snapshot.state().partition(id).flatMap(snapshot::wantedLeader);
+        return leader.isEmpty() && wanted.equals(Optional.of(to))
+                ? Outcome.OPEN
+                : Outcome.doneIf(leader.equals(Optional.of(to)));
     }
 
     static boolean isSame(List<ReplicaId> some, List<ReplicaId> others) {

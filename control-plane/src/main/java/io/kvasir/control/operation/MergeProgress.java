@@ -32,7 +32,7 @@ final class MergeProgress {
                 Optional.empty(),
                 merged,
                 merged == 0 ? 0 : Math.max(merged, snapshot.storedBytes(merge.right())),
-                Optional.of(merge.right()));
+                later -> Ending.Outcome.doneIf(later.state().partition(merge.right()).isEmpty()));
     }
 
     private static String step(ClusterSnapshot snapshot, MergeEntry merge, long mergedBytes) {

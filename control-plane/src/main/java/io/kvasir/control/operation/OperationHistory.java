@@ -1,6 +1,6 @@
 package io.kvasir.control.operation;
 
-import io.kvasir.model.partition.PartitionId;
+import io.kvasir.control.placement.plan.ClusterSnapshot;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.function.Predicate;
 
 /// An immutable history of the running and ended operations that this leader has seen.
 ///
@@ -27,12 +26,17 @@ public record OperationHistory(
         ended = List.copyOf(ended);
     }
 
-    /// Updates the history with the running operations; all others have ended. A split stays one
-    /// operation even if its child loses its first leader.
+    /// The history after a snapshot.
     ///
-    /// @param exists whether a partition currently exists
-    public OperationHistory observed(
-            List<ClusterOperation> now, Instant at, Predicate<PartitionId> exists) {
+    /// @param factor the replication factor
+    public OperationHistory observed(ClusterSnapshot snapshot, int factor, Instant at) {
+        List<ClusterOperation> now = new ArrayList<>(ClusterOperations.of(snapshot, at));
+        now.addAll(new ReplicaChanges(snapshot, factor, at).running(running.values()));
+        return observed(now, at, snapshot);
+    }
+
+    /// A split stays one operation even if its child loses its first leader.
+    OperationHistory observed(List<ClusterOperation> now, Instant at, ClusterSnapshot snapshot) {
         SequencedMap<ClusterOperation.Key, ClusterOperation> next = new LinkedHashMap<>();
         Deque<ClusterOperation> over = new ArrayDeque<>(ended);
         for (ClusterOperation operation : now) {
@@ -45,7 +49,11 @@ public record OperationHistory(
         }
         for (ClusterOperation operation : running.values()) {
             if (!next.containsKey(operation.key())) {
-                over.addFirst(operation.ended(at, exists));
+                switch (operation.ending().in(snapshot)) {
+                    case DONE -> over.addFirst(operation.ended(at, /* isGivenUp= */ false));
+                    case GIVEN_UP -> over.addFirst(operation.ended(at, /* isGivenUp= */ true));
+                    case OPEN -> next.put(operation.key(), operation);
+                }
             }
         }
         while (over.size() > ENDED_MAX) {

@@ -3,7 +3,6 @@ package io.kvasir.control.reconcile;
 import io.kvasir.control.health.SlowNodes.Outlier;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.log.CommandResult;
-import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.operation.OperationHistory;
 import io.kvasir.control.placement.Planner;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
@@ -127,9 +126,7 @@ public final class Reconciler implements AutoCloseable {
 
     private OperationHistory operationsIn(ClusterSnapshot snapshot) {
         return operations.observed(
-                ClusterOperations.of(snapshot, clock.instant()),
-                clock.instant(),
-                id -> snapshot.state().partition(id).isPresent());
+                snapshot, limits.replicationFactor(snapshot.state()), clock.instant());
     }
 
     private void judgeNodes() {
