@@ -3,8 +3,9 @@ package io.kvasir.node.service;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.grpc.StatusException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.BlockingClientCall;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
@@ -15,17 +16,21 @@ import io.kvasir.proto.internal.v1.PullReplicaRequest;
 import io.kvasir.proto.internal.v1.PullSealedRequest;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
-import io.kvasir.proto.internal.v1.ReplicaTransferGrpc.ReplicaTransferBlockingStub;
+import io.kvasir.proto.internal.v1.ReplicaTransferGrpc.ReplicaTransferBlockingV2Stub;
 import io.kvasir.runtime.rpc.RpcServer;
 import java.io.IOException;
-import java.util.Iterator;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /// A gRPC client that pulls snapshots from other nodes' transfer services.
 public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
-    private static final long COPY_HOURS_MAX = 6;
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
+    private static final int STALL_DOUBLINGS_MAX = 6;
     private static final long SEALED_SECONDS_MAX = 60;
     private static final long KEEPALIVE_SECONDS = 5;
 
@@ -37,12 +42,27 @@ public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
     private final Function<NodeId, Optional<String>> addresses;
     private final ClusterIdCheck cluster;
     private final ChannelCredentials credentials;
+    private final Duration stallTimeout;
+
+    /// Each partition's stalls since its last complete transfer. They double its timeout, because a
+    /// source may be merely slow, as with a very low `copy-rate`.
+    private final Map<PartitionId, Integer> stalls = new ConcurrentHashMap<>();
 
     /// @param addresses resolves a node to its storage service's `host:port`, if known
     public GrpcSnapshotSource(
             Function<NodeId, Optional<String>> addresses,
             ClusterIdCheck cluster,
             ChannelCredentials credentials) {
+        this(addresses, cluster, credentials, STALL_TIMEOUT);
+    }
+
+    /// @param stallTimeout the longest wait for a chunk
+    GrpcSnapshotSource(
+            Function<NodeId, Optional<String>> addresses,
+            ClusterIdCheck cluster,
+            ChannelCredentials credentials,
+            Duration stallTimeout) {
+        this.stallTimeout = stallTimeout;
         this.addresses = addresses;
         this.cluster = cluster;
         this.credentials = credentials;
@@ -63,13 +83,7 @@ public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
         while (true) {
             request.setCopy(taken.copy).setChunksTaken(taken.chunks);
             try {
-                take(
-                        node,
-                        partition,
-                        stub ->
-                                stub.withDeadlineAfter(COPY_HOURS_MAX, TimeUnit.HOURS)
-                                        .pullReplica(request.build()),
-                        taken);
+                take(node, partition, stub -> stub.pullReplica(request.build()), taken);
                 return;
             } catch (InterruptedTransferException e) {
                 breaks = taken.chunks == brokenAt ? breaks + 1 : 1;
@@ -147,7 +161,7 @@ public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
     private void take(
             NodeId node,
             PartitionId partition,
-            Function<ReplicaTransferBlockingStub, Iterator<ReplicaChunk>> send,
+            Function<ReplicaTransferBlockingV2Stub, BlockingClientCall<?, ReplicaChunk>> send,
             ChunkReader chunks)
             throws IOException {
         String address =
@@ -160,13 +174,25 @@ public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
                         .maxInboundMessageSize(RpcServer.MESSAGE_BYTES_MAX)
                         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                         .build();
+        long waitMs =
+                stallTimeout.toMillis()
+                        << Math.min(stalls.getOrDefault(partition, 0), STALL_DOUBLINGS_MAX);
         try {
-            Iterator<ReplicaChunk> stream =
-                    send.apply(ReplicaTransferGrpc.newBlockingStub(channel));
-            while (stream.hasNext()) {
-                chunks.accept(stream.next());
+            var stream = send.apply(ReplicaTransferGrpc.newBlockingV2Stub(channel));
+            ReplicaChunk chunk;
+            while ((chunk = stream.read(waitMs, TimeUnit.MILLISECONDS)) != null) {
+                chunks.accept(chunk);
             }
-        } catch (StatusRuntimeException e) {
+            stalls.remove(partition);
+        } catch (TimeoutException e) {
+            stalls.merge(partition, 1, Integer::sum);
+            throw new IOException(
+                    "%s sent no data of partition %s for %d ms".formatted(node, partition, waitMs),
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the snapshot of partition " + partition + " was interrupted", e);
+        } catch (StatusException e) {
             if (e.getStatus().getCode() == Status.Code.OUT_OF_RANGE) {
                 throw new TooLargeException(String.valueOf(e.getStatus().getDescription()));
             }

@@ -11,9 +11,11 @@ import java.util.concurrent.TimeUnit;
 /// unreliable link.
 final class OutgoingSnapshot {
     /// Recent chunks are retained because they may have been in flight when the connection broke.
-    private static final int CHUNKS_KEPT = 8;
+    /// gRPC's flow control allows up to 8 MB.
+    private static final long KEPT_BYTES_MAX = 12 << 20;
 
     private static final long RECEIVER_POLL_MS = 1;
+    private static final long RETURN_POLL_MS = 100;
     private static final long RECEIVER_STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private final long id;
@@ -25,6 +27,7 @@ final class OutgoingSnapshot {
     private long sent;
 
     private long made;
+    private long keptBytes;
 
     /// The number of reconnections.
     private int returns;
@@ -44,10 +47,11 @@ final class OutgoingSnapshot {
     ///
     /// @return false if the receiver is permanently gone
     synchronized boolean send(ReplicaChunk chunk) {
-        if (kept.size() == CHUNKS_KEPT) {
-            kept.remove();
+        while (keptBytes > KEPT_BYTES_MAX) {
+            keptBytes -= kept.remove().getSerializedSize();
         }
         kept.add(chunk.hasHeader() ? named(chunk) : chunk);
+        keptBytes += kept.getLast().getSerializedSize();
         made++;
         try {
             return sendKept();
@@ -87,15 +91,20 @@ final class OutgoingSnapshot {
         return !receiver.isCancelled();
     }
 
+    /// Waits for the receiver to reconnect or, if it was only paused, to read again.
     private boolean isBack() throws InterruptedException {
         int gone = returns;
         long since = System.nanoTime();
         isWaiting = true;
-        while (returns == gone && !isGivenUp && System.nanoTime() - since < returnNanosMax) {
-            wait(TimeUnit.NANOSECONDS.toMillis(returnNanosMax) / 10 + 1);
+        while (!isGivenUp && returns == gone && (receiver.isCancelled() || !receiver.isReady())) {
+            if (System.nanoTime() - since >= returnNanosMax) {
+                isGivenUp = true;
+            } else {
+                wait(RETURN_POLL_MS);
+            }
         }
         isWaiting = false;
-        isGivenUp = returns == gone;
+        isGivenUp &= returns == gone;
         return !isGivenUp;
     }
 

@@ -22,6 +22,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -167,6 +168,32 @@ class OutgoingSnapshotTest {
         List<Long> taken = pull(TimeUnit.MINUTES.toNanos(1));
         assertThat(taken).hasSize(CHUNKS).isSorted().doesNotHaveDuplicates();
         assertThat(copies).hasValue(1);
+    }
+
+    @Test
+    void givesUpOnSourceThatSendsNothingAndWaitsLongerNextTime() throws Exception {
+        var hung =
+                new ReplicaTransferGrpc.ReplicaTransferImplBase() {
+                    @Override
+                    public void pullReplica(
+                            PullReplicaRequest request, StreamObserver<ReplicaChunk> observer) {
+                        observer.onNext(header());
+                    }
+                };
+        try (RpcServer source = RpcServer.start("127.0.0.1", 0, List.of(hung), List.of())) {
+            var client =
+                    new GrpcSnapshotSource(
+                            _ -> Optional.of("127.0.0.1:" + source.port()),
+                            new ClusterIdCheck(Optional.empty()),
+                            TlsMaterial.PLAIN_TEXT,
+                            Duration.ofMillis(100));
+            for (int waitedMs : List.of(100, 200)) {
+                assertThatThrownBy(() ->
+                                client.pull(new NodeId("source"), new PartitionId(1), 0, _ -> {}))
+                        .isInstanceOf(IOException.class)
+                        .hasMessageEndingWith("for %d ms", waitedMs);
+            }
+        }
     }
 
     @Test
