@@ -39,6 +39,7 @@ class ArchitectureTest {
     private static final String[] PURE = {
         "io.kvasir.model..",
         "io.kvasir.access.policy..",
+        "io.kvasir.replication.progress",
         "io.kvasir.node.partition..",
         "io.kvasir.node.assignment..",
         "io.kvasir.control.state..",

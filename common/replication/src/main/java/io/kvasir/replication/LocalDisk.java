@@ -13,6 +13,10 @@ public interface LocalDisk {
         return 0;
     }
 
+    default long freeBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /// Whether the unflushed state fits on the disk.
     default boolean mayFlush() {
         return true;

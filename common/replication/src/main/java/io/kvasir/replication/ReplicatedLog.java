@@ -38,7 +38,12 @@ public interface ReplicatedLog {
     /// previous leader is rejected for a bounded time, until it knows the outcome of its appends.
     CompletableFuture<MembershipResult> changeMembers(List<Member> members);
 
-    /// On the leader: transfers leadership.
+    /// On the leader: aborts a membership change whose new member is still catching up, as happens
+    /// by itself if that makes no progress. A snapshot transfer continues, and serves the next
+    /// attempt.
+    default void abortMembershipChange() {}
+
+    /// On the leader: transfers leadership, after [#abortMembershipChange].
     CompletableFuture<MembershipResult> transferLeadership(ReplicaId to);
 
     /// On the leader: steps down without choosing a successor. This aborts a membership change in

@@ -39,6 +39,11 @@ public interface StateMachine {
     ///   delay
     LogPosition install(Member source, LogPosition atLeast) throws IOException;
 
+    /// The progress of a running `install`, without which no log is held for it. Must not block.
+    default SnapshotProgress installProgress() {
+        return SnapshotProgress.WAITING;
+    }
+
     /// Reports a change of the group's leadership, on any replica. Called in order; must not block.
     void onLeadership(Leadership leadership);
 }

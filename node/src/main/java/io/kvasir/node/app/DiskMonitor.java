@@ -66,6 +66,11 @@ final class DiskMonitor implements LocalDisk {
     }
 
     @Override
+    public long freeBytes() {
+        return disk.freeBytes();
+    }
+
+    @Override
     public boolean mayFlush() {
         return mayFlush;
     }

@@ -23,6 +23,7 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.StateMachine;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -370,6 +371,12 @@ final class PartitionStateMachine implements StateMachine {
         } finally {
             copying = null;
         }
+    }
+
+    @Override
+    public SnapshotProgress installProgress() {
+        ReplicaImport incoming = copying;
+        return incoming == null ? SnapshotProgress.WAITING : incoming.progress();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.kvasir.proto.internal.v1.ReplicaHeader;
 import io.kvasir.proto.internal.v1.ReplicaRecords;
 import io.kvasir.proto.internal.v1.ReplicaTrailer;
 import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.SnapshotProgress;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaImport implements SnapshotSource.ChunkReader {
     private final StagedSnapshot snapshot;
     private final HashStream64 ofChunks = Hashing.xxh3_64().hashStream();
-    private @Nullable LogPosition position;
+    private volatile @Nullable LogPosition position;
     private @Nullable Bytes lastKey;
     private long received;
     private volatile long bytes;
@@ -107,6 +108,11 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
     /// The bytes of keys and values received so far.
     long bytes() {
         return bytes;
+    }
+
+    SnapshotProgress progress() {
+        LogPosition at = position;
+        return at == null ? SnapshotProgress.WAITING : new SnapshotProgress(at.index(), bytes);
     }
 
     private void trailer(ReplicaTrailer trailer) throws IOException {

@@ -4,6 +4,7 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,11 @@ public enum PrivateMember {
     /// The life cycle state, which decides whether the replica votes.
     REPLICA_LIFE("org.apache.ratis.server.impl.RaftServerImpl", "lifeCycle"),
     REPLICA_THREADS("org.apache.ratis.server.impl.RaftServerImpl", "serverExecutor"),
+    /// The membership change whose new members are catching up.
+    LEADER_STAGING("org.apache.ratis.server.impl.LeaderStateImpl", "stagingState"),
+    /// Its only parameter is a reason for the message.
+    STAGING_FAIL(
+            "org.apache.ratis.server.impl.LeaderStateImpl$ConfigurationStagingState", "fail()"),
     /// The worker that writes and syncs a log's files.
     LOG_WORKER("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "fileLogWorker"),
     /// The trigger for evicting a log's cached entries.
@@ -75,7 +81,10 @@ public enum PrivateMember {
     private AccessibleObject find(ClassLoader ratis) throws ReflectiveOperationException {
         Class<?> type = Class.forName(owner, false, ratis);
         return member.endsWith(CALL)
-                ? type.getDeclaredMethod(member.substring(0, member.length() - CALL.length()))
+                ? Arrays.stream(type.getDeclaredMethods())
+                        .filter(method -> member.equals(method.getName() + CALL))
+                        .findFirst()
+                        .orElseThrow(NoSuchMethodException::new)
                 : type.getDeclaredField(member);
     }
 
@@ -107,9 +116,11 @@ public enum PrivateMember {
         }
     }
 
+    /// Passes null for any parameters.
     public void call(Object of) {
         try {
-            ((Method) resolved()).invoke(of);
+            Method method = (Method) resolved();
+            method.invoke(of, new Object[method.getParameterCount()]);
         } catch (ReflectiveOperationException e) {
             throw unreachable(e);
         }

@@ -106,8 +106,8 @@ final class FlushSchedule {
     }
 
     /// The last index that may be purged: it is durable and not retained for lagging followers.
-    long purgeableIndex() {
-        return Math.min(durableIndex(), kept.first(state.stateBytes()) - 1);
+    long purgeableIndex(long retainedEntriesMax) {
+        return Math.min(durableIndex(), kept.first(state.stateBytes(), retainedEntriesMax) - 1);
     }
 
     private void set(LogPosition position) {

@@ -5,15 +5,16 @@ import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.FollowerTap;
+import io.kvasir.replication.ratis.leader.FollowerTaps;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -25,6 +26,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Staging;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
@@ -40,15 +42,21 @@ final class GroupCommands {
     /// An active leader repeats its snapshot notification within milliseconds.
     private static final long RESUME_WAIT_NANOS = 3_000_000_000L;
 
-    /// A snapshot transfer that takes longer resumes under the next leader, from the data received.
-    private static final long CHANGE_SECONDS_MAX = 60;
+    private record Change(
+            RaftServer.Division leader,
+            long begunNanos,
+            CompletableFuture<MembershipResult> result) {}
 
     private final RaftGroupId group;
     private final ServerContext context;
     private final RaftPeerId self;
     private final AtomicBoolean steppingDown = new AtomicBoolean();
     private final AtomicBoolean resuming = new AtomicBoolean();
+    private final AtomicBoolean aborting = new AtomicBoolean();
     private final AtomicInteger transfers = new AtomicInteger();
+
+    /// The membership change in progress.
+    private final AtomicReference<@Nullable Change> change = new AtomicReference<>();
 
     /// When the last transfer ended.
     private volatile long transferredNanos = System.nanoTime();
@@ -59,11 +67,14 @@ final class GroupCommands {
         this.self = context.self();
     }
 
-    /// A compare-and-set against the given configuration, so one of two concurrent changes is
+    /// A compare-and-set against the current configuration, so one of two concurrent changes is
     /// rejected.
     CompletableFuture<MembershipResult> changeMembers(
-            RaftConfiguration seen, List<Member> members) {
-        if (!seen.getPreviousPeers().isEmpty()) {
+            RaftServer.Division leader, List<Member> members) {
+        RaftConfiguration seen = leader.getRaftConf();
+        List<RaftPeer> wanted = RatisNames.peers(members);
+        Change begun = new Change(leader, System.nanoTime(), new CompletableFuture<>());
+        if (!seen.getPreviousPeers().isEmpty() || !change.compareAndSet(null, begun)) {
             return CompletableFuture.completedFuture(
                     new MembershipResult.NotDone("another membership change is in progress"));
         }
@@ -76,35 +87,47 @@ final class GroupCommands {
                         context.callIds().incrementAndGet(),
                         SetConfigurationRequest.Arguments.newBuilder()
                                 .setServersInCurrentConf(current)
-                                .setServersInNewConf(RatisNames.peers(members))
+                                .setServersInNewConf(wanted)
                                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                                 .build());
-        return withTimeout(
-                membership(() -> reply(() -> context.server().setConfigurationAsync(request))));
+        var _ =
+                membership(() -> reply(() -> context.server().setConfigurationAsync(request)))
+                        .thenAccept(result -> {
+                            change.compareAndSet(begun, null);
+                            begun.result().complete(result);
+                        });
+        return begun.result();
     }
 
-    /// Ratis waits forever for a new peer that responds but does not catch up, and rejects other
-    /// changes meanwhile. The pending change is in no log, so stepping down lets the next leader
-    /// start over.
-    private CompletableFuture<MembershipResult> withTimeout(
-            CompletableFuture<MembershipResult> change) {
-        CompletableFuture<MembershipResult> bounded = new CompletableFuture<>();
-        var _ = change.thenAccept(bounded::complete);
-        var _ =
-                change.copy()
-                        .orTimeout(CHANGE_SECONDS_MAX, TimeUnit.SECONDS)
-                        .exceptionally(late -> {
-                            LOG.warn(
-                                    "{}: membership change timed out after {} s; stepping down",
-                                    group,
-                                    CHANGE_SECONDS_MAX);
-                            stepDown();
-                            MembershipResult hangs =
-                                    new MembershipResult.NotDone("the membership change timed out");
-                            bounded.complete(hangs);
-                            return hangs;
-                        });
-        return bounded;
+    /// Ratis waits forever for a new member that responds but does not catch up.
+    void abortStalledChange(FollowerTaps followers, long nowNanos) {
+        Change running = change.get();
+        if (running != null
+                && nowNanos - running.begunNanos() > context.config().stallTimeout().toNanos()
+                && !followers.isJoinProgressing(nowNanos)) {
+            abortChange();
+        }
+    }
+
+    /// A change that is already in the log continues, and ends with its commit or with the
+    /// leadership.
+    void abortChange() {
+        if (change.get() != null) {
+            once(
+                    aborting,
+                    "aborting a membership change",
+                    () -> {
+                        abortStaging();
+                        return null;
+                    });
+        }
+    }
+
+    private void abortStaging() {
+        Change running = change.get();
+        if (running != null) {
+            Staging.abort(running.leader());
+        }
     }
 
     void connect(RaftServer.Division replica, ReplicaId member) {
@@ -136,7 +159,10 @@ final class GroupCommands {
     CompletableFuture<MembershipResult> transfer(ReplicaId to) {
         transfers.incrementAndGet();
         CompletableFuture<MembershipResult> transfer =
-                membership(() -> reply(() -> context.server().transferLeadershipAsync(leader(to))));
+                membership(() -> {
+                    abortStaging();
+                    return reply(() -> context.server().transferLeadershipAsync(leader(to)));
+                });
         return transfer.whenComplete((_, _) -> {
             transferredNanos = System.nanoTime();
             transfers.decrementAndGet();

@@ -1,9 +1,13 @@
 package io.kvasir.replication.ratis;
 
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.progress.Hold;
+import io.kvasir.replication.progress.LogHolds;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
+import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.PurgeSteps;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -14,31 +18,71 @@ import org.slf4j.LoggerFactory;
 final class LogPurge {
     private static final Logger LOG = LoggerFactory.getLogger(LogPurge.class);
 
+    /// The entries that all logs of this process hold beyond their retention.
+    private static final AtomicLong HELD_ENTRIES = new AtomicLong();
+
     private final GroupId group;
     private final FlushSchedule flush;
     private final FollowerTaps followers;
+    private final EntryMemory memory;
     private final BooleanSupplier closing;
     private final PurgeSteps steps = new PurgeSteps();
+
+    /// The last index beyond the retention, as of the last flush.
+    private volatile long expired;
+
+    /// The log's first index, as of the last flush or purge.
+    private volatile long first;
+
+    /// This log's part of `HELD_ENTRIES`.
+    private long held;
 
     /// Confined to the timer thread.
     private long trimmed;
 
     /// @param closing while true, nothing is purged and failures are expected
-    LogPurge(GroupId group, FlushSchedule flush, FollowerTaps followers, BooleanSupplier closing) {
+    LogPurge(
+            GroupId group,
+            FlushSchedule flush,
+            FollowerTaps followers,
+            EntryMemory memory,
+            BooleanSupplier closing) {
         this.group = group;
         this.flush = flush;
         this.followers = followers;
+        this.memory = memory;
         this.closing = closing;
     }
 
     /// Call when the durable position may have advanced.
     void allow(RaftServer.Division replica) {
-        steps.allow(replica.getRaftLog().getStartIndex(), purgeableIndex());
+        first = replica.getRaftLog().getStartIndex();
+        expired = flush.purgeableIndex(memory.retainedEntriesMax());
     }
 
-    private long purgeableIndex() {
-        long retained = Math.max(flush.purgeableIndex(), trimmableIndex());
-        return Math.min(retained, followers.heldFrom(System.nanoTime()) - 1);
+    private synchronized long purgeableIndex() {
+        Hold hold = followers.holds().oldestFrom(first, System.nanoTime());
+        long wanted = closing.getAsBoolean() ? 0 : Math.max(0, expired - hold.index());
+        boolean fitsHeap = HELD_ENTRIES.get() - held + wanted <= EntryMemory.heldEntriesMax();
+        boolean affordable = fitsHeap && !flush.isDiskTight();
+        if (held > 0 && wanted > 0 && !affordable) {
+            LOG.warn(
+                    "{}: the {} is too small to hold {} more log entries; a lagging replica may need another snapshot",
+                    group,
+                    fitsHeap ? "disk" : "heap",
+                    wanted);
+        }
+        setHeld(affordable ? wanted : 0);
+        return LogHolds.purgeable(hold, expired, trimmableIndex(), affordable);
+    }
+
+    private synchronized void setHeld(long entries) {
+        HELD_ENTRIES.addAndGet(entries - held);
+        held = entries;
+    }
+
+    void closed() {
+        setHeld(0);
     }
 
     /// A tight disk retains only the entries that a follower lacks, and the one before them.
@@ -50,8 +94,9 @@ final class LogPurge {
     ///
     /// @param threads an executor that may block on the log's lock
     void next(RaftServer.Division replica, Executor threads) {
-        boolean trims = trimmableIndex() > trimmed;
-        long allowed = trims ? purgeableIndex() : steps.next();
+        long purgeable = purgeableIndex();
+        steps.allow(first, purgeable);
+        long allowed = flush.isDiskTight() && purgeable > trimmed ? purgeable : steps.next();
         trimmed = Math.max(trimmed, allowed);
         if (allowed > 0) {
             threads.execute(() -> purge(replica, allowed));
@@ -74,6 +119,7 @@ final class LogPurge {
                                         LOG.warn("{}: purging to {} failed", group, upTo, error);
                                     }
                                 });
+                first = replica.getRaftLog().getStartIndex();
             }
         } catch (RuntimeException e) {
             LOG.warn("{}: cannot purge its log", group, e);

@@ -1,21 +1,23 @@
 package io.kvasir.replication.ratis;
 
 import io.kvasir.replication.LocalDisk;
+import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.read.Promises;
 import io.kvasir.replication.ratis.read.TermService;
 import io.kvasir.replication.ratis.transport.AppendService;
 import io.kvasir.replication.ratis.transport.CoalescedHeartbeats;
-import io.kvasir.replication.ratis.transport.DiskSignal;
+import io.kvasir.replication.ratis.transport.ExtensionFields;
 import io.kvasir.replication.ratis.transport.GroupGate;
 import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import io.kvasir.replication.ratis.transport.PeerChannels;
+import io.kvasir.replication.ratis.transport.ReportingCall;
 import io.kvasir.replication.ratis.transport.SnapshotNotifications;
 import io.kvasir.replication.ratis.transport.VoteService;
 import java.util.EnumSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -52,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// threads.
 final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final ByteString self;
-    private final Predicate<RaftGroupId> isOpen;
+    private final Function<RaftGroupId, @Nullable RatisLog> logs;
     private final GroupGate gate;
     private final PeerChannels channels;
     private final Executor calls;
@@ -64,13 +66,13 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final SnapshotNotifications notifications;
     private final LocalDisk disk;
 
-    /// @param isOpen whether a group has been opened completely. Ratis accepts calls before it has
+    /// @param logs the groups that have been opened completely. Ratis accepts calls before it has
     ///   loaded the term and the log, and an absent group may begin to open at any moment
     /// @param server resolved on the first call
     /// @param calls the executor for calls that may block
     PeerGuard(
             RatisConfig config,
-            Predicate<RaftGroupId> isOpen,
+            Function<RaftGroupId, @Nullable RatisLog> logs,
             GroupGate gate,
             Supplier<RaftServer> server,
             Promises promises,
@@ -80,7 +82,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         this.calls = calls;
         this.nonBlocking = new NonBlockingAppends(server);
         this.self = RatisNames.peer(config.self()).toByteString();
-        this.isOpen = isOpen;
+        this.logs = logs;
         this.gate = gate;
         this.heartbeats =
                 new CoalescedHeartbeats(
@@ -88,7 +90,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
                         gate,
                         server,
                         config.electionTimeoutMin().toMillis() / 2);
-        this.appends = new AppendService(this::isNonBlocking, gate, server);
+        this.appends = new AppendService(this::arrived, gate, server);
         this.terms = new TermService(this::isAdmitted, server, promises);
         this.votes = new VoteService(server, promises::await, calls);
         this.notifications = new SnapshotNotifications(server);
@@ -126,13 +128,30 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     }
 
     private @Nullable Status rejection(RaftGroupId group) {
-        return isOpen.test(group)
+        return logs.apply(group) != null
                 ? null
                 : Status.NOT_FOUND.withDescription(group + " is not open here");
     }
 
-    private boolean isNonBlocking(AppendEntriesRequestProto request) {
-        return rejection(request.getServerRequest()) == null && nonBlocking.test(request);
+    /// Passes the leader's hold on to the replica.
+    ///
+    /// @return whether the request is admitted, and can be handled without blocking
+    private boolean arrived(AppendEntriesRequestProto request) {
+        RatisLog log = log(request.getServerRequest());
+        if (log == null || rejection(request.getServerRequest().getReplyId()) != null) {
+            return false;
+        }
+        log.follow(request.getLeaderTerm(), ExtensionFields.hold(request, System.nanoTime()));
+        return nonBlocking.test(request);
+    }
+
+    private @Nullable RatisLog log(RaftRpcRequestProto request) {
+        return logs.apply(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
+    }
+
+    private @Nullable SnapshotProgress installProgress(RaftGroupId group) {
+        RatisLog log = logs.apply(group);
+        return log == null ? null : log.adapter().installProgress();
     }
 
     private boolean isAdmitted(TermService.TermQuery query) {
@@ -146,13 +165,14 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         if (CoalescedHeartbeats.NAME.equals(service)
                 || AppendService.NAME.equals(service)
                 || TermService.NAME.equals(service)) {
-            return next.startCall(new DiskSignal<>(call, disk), headers);
+            return next.startCall(new ReportingCall<>(call, disk, this::installProgress), headers);
         }
         if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
             call.close(Status.PERMISSION_DENIED.withDescription("not served"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        ServerCall<Q, A> once = new ClosedOnce<>(new DiskSignal<>(call, disk));
+        ServerCall<Q, A> once =
+                new ClosedOnce<>(new ReportingCall<>(call, disk, this::installProgress));
         Checked<Q, A> checked =
                 new Checked<>(once, votes.handler(call, next).startCall(once, headers));
         return runsOnNetworkThread(call) ? new Entries<>(checked) : checked;
@@ -243,7 +263,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         boolean tryHandle(Q message) {
             return !rejected
                     && message instanceof AppendEntriesRequestProto request
-                    && isNonBlocking(request)
+                    && arrived(request)
                     && gate.tryRunExclusively(
                             ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()),
                             () -> super.onMessage(message));
@@ -267,9 +287,13 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
 
         @SuppressWarnings("unchecked") // The result has the message's type.
         private Q admitted(Q message) {
-            return message instanceof InstallSnapshotRequestProto notification
-                    ? (Q) notifications.admitted(notification)
-                    : message;
+            if (!(message instanceof InstallSnapshotRequestProto notification)) {
+                return message;
+            }
+            RatisLog log = log(notification.getServerRequest());
+            return (Q)
+                    notifications.admitted(
+                            log == null ? notification : log.adapter().continuing(notification));
         }
 
         private void exclusively(Runnable next) {

@@ -26,6 +26,7 @@ import java.util.function.BooleanSupplier;
 /// @param installsMax the limit on concurrent snapshot pulls, over all groups
 /// @param installPause the initial backoff after a failed snapshot pull; it doubles up to 32 times
 ///   this value
+/// @param stallTimeout how long a hold on the log, and a membership change, last without progress
 /// @param appendWait how long an append waits for its outcome after leadership is lost
 /// @param tls the transport's certificates; empty means plaintext
 /// @param leases whether leaders request leases; replicas always grant them
@@ -42,6 +43,7 @@ public record RatisConfig(
         Retention kept,
         int installsMax,
         Duration installPause,
+        Duration stallTimeout,
         Duration appendWait,
         Optional<PeerTls> tls,
         LocalDisk disk,
@@ -70,8 +72,8 @@ public record RatisConfig(
         }
     }
 
-    /// Log retention: the newest entries within both limits, with a higher byte limit for a large
-    /// state. A follower that lags further receives a snapshot.
+    /// Log retention: the newest entries within both limits, with higher limits for a large state.
+    /// A follower that lags further receives a snapshot.
     public record Retention(long entries, long bytes) {
         public static final Retention DEFAULT = new Retention(10_000, 128L << 20);
 
@@ -123,6 +125,7 @@ public record RatisConfig(
                 Retention.DEFAULT,
                 2,
                 Duration.ofSeconds(1),
+                Duration.ofSeconds(90),
                 Duration.ofSeconds(10),
                 Optional.empty(),
                 LocalDisk.AMPLE,

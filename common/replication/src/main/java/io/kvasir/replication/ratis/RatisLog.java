@@ -12,6 +12,7 @@ import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.StateMachine;
+import io.kvasir.replication.progress.Hold;
 import io.kvasir.replication.ratis.convert.EntryBytes;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.CommitIndex;
@@ -107,7 +108,8 @@ final class RatisLog implements ReplicatedLog {
                         this::appended,
                         context.connections(),
                         context.reader(),
-                        context.entries());
+                        context.entries(),
+                        config.stallTimeout().toNanos());
         this.commitIndex = new CommitIndex(self, followers);
         this.lease = new ReadLease(self, config.leases());
         this.queries = new ReadIndexQueries(raftGroup, self, followers, context.terms(), lease);
@@ -122,7 +124,8 @@ final class RatisLog implements ReplicatedLog {
                         _ -> allowPurge(),
                         context.fatal(),
                         context.metrics());
-        this.purge = new LogPurge(group, flush, followers, () -> closing || stopped);
+        this.purge =
+                new LogPurge(group, flush, followers, context.entries(), () -> closing || stopped);
         this.view = new ReplicaView(self, leadership, followers, flush);
         this.recent = new RecentEntries(context.entries()::groupBytes);
         this.backlog = new ApplyBacklog(this::appliedIndex, context.entries()::windowBytes);
@@ -155,6 +158,14 @@ final class RatisLog implements ReplicatedLog {
 
     FollowerTaps followers() {
         return followers;
+    }
+
+    /// Adopts the hold that came with a leader's request. Never blocks.
+    void follow(long leaderTerm, Hold hold) {
+        RaftServer.Division running = division;
+        if (running != null && leaderTerm >= running.getInfo().getCurrentTerm()) {
+            followers.holds().follow(hold);
+        }
     }
 
     private void notifyLeadership(StateMachine state, Leadership reported) {
@@ -275,7 +286,12 @@ final class RatisLog implements ReplicatedLog {
         if (removesFormerLeaderEarly(members)) {
             return notDone("the former leader does not know the outcome of its entries yet");
         }
-        return commands.changeMembers(running.getRaftConf(), List.copyOf(members));
+        return commands.changeMembers(running, List.copyOf(members));
+    }
+
+    @Override
+    public void abortMembershipChange() {
+        commands.abortChange();
     }
 
     /// A former leader learns the outcome of its in-flight appends only from this leader's log. If
@@ -383,6 +399,7 @@ final class RatisLog implements ReplicatedLog {
             adapter.requestTurn();
         }
         purge.next(running, context.blocking());
+        commands.abortStalledChange(followers, nowNanos);
         commands.resumeAfterSnapshot(running, adapter.replacedNanos(), nowNanos);
     }
 
@@ -413,6 +430,7 @@ final class RatisLog implements ReplicatedLog {
         stopped = true;
         barrier.fail("the replica was closed");
         pending.close();
+        purge.closed();
     }
 
     /// The tombstone that this replica leaves. Call it after [#closed].

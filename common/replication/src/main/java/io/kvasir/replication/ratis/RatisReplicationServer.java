@@ -256,13 +256,7 @@ public final class RatisReplicationServer implements ReplicationServer {
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 new PeerGuard(
-                        config,
-                        running::containsKey,
-                        gate,
-                        this::raft,
-                        promises,
-                        channels,
-                        blocking));
+                        config, running::get, gate, this::raft, promises, channels, blocking));
         channels.outgoingTls().ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
         return parameters;
     }

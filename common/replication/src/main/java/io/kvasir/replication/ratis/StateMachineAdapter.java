@@ -7,6 +7,7 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicationMetrics;
+import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.StateMachine;
 import io.kvasir.replication.ratis.convert.EntryBytes;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -16,8 +17,11 @@ import io.kvasir.replication.ratis.leader.LeadershipTracker;
 import io.kvasir.replication.ratis.leader.PendingAppends;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -76,6 +80,20 @@ final class StateMachineAdapter extends BaseStateMachine
         void stopped(boolean failed);
     }
 
+    private static final class Installation {
+        /// The first entry of the leader's log when it began.
+        final TermIndex first;
+
+        volatile boolean pulling;
+
+        /// Kept, because the state machine reports none once the transfer has ended.
+        volatile SnapshotProgress progress = SnapshotProgress.WAITING;
+
+        Installation(TermIndex first) {
+            this.first = first;
+        }
+    }
+
     private final GroupId group;
     private final StateMachine state;
     private final ByteString client;
@@ -99,6 +117,10 @@ final class StateMachineAdapter extends BaseStateMachine
     private volatile boolean replaced;
 
     private volatile long replacedNanos;
+
+    /// From the notification that starts an installation until it fails or Ratis resumes from it.
+    private volatile @Nullable Installation installation;
+
     private volatile boolean paused;
     private volatile boolean closing;
     private volatile boolean failed;
@@ -336,8 +358,43 @@ final class StateMachineAdapter extends BaseStateMachine
                 new Member(
                         RatisNames.replica(RaftPeerId.valueOf(leader.getId())),
                         leader.getAddress());
-        return installer.install(
-                this, source, new LogPosition(first.getTerm(), first.getIndex() - 1));
+        installation = new Installation(first);
+        return installer
+                .install(this, source, new LogPosition(first.getTerm(), first.getIndex() - 1))
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        installation = null;
+                    }
+                });
+    }
+
+    /// @return null if no snapshot is being installed
+    @Nullable SnapshotProgress installProgress() {
+        Installation running = installation;
+        if (running == null) {
+            return null;
+        }
+        SnapshotProgress now = state.installProgress();
+        if (now.hasBegun()) {
+            running.progress = now;
+        }
+        if (replaced) {
+            return new SnapshotProgress(applied.index(), Long.MAX_VALUE);
+        }
+        return running.pulling ? running.progress : SnapshotProgress.WAITING;
+    }
+
+    /// During an installation, Ratis fails the notifications of a new leader whose log is longer.
+    InstallSnapshotRequestProto continuing(InstallSnapshotRequestProto notification) {
+        Installation running = installation;
+        if (running == null
+                || notification.getNotification().getFirstAvailableTermIndex().getIndex()
+                        >= running.first.getIndex()) {
+            return notification;
+        }
+        var continued = notification.toBuilder();
+        continued.getNotificationBuilder().setFirstAvailableTermIndex(running.first.toProto());
+        return continued.build();
     }
 
     @Override
@@ -363,12 +420,25 @@ final class StateMachineAdapter extends BaseStateMachine
     }
 
     private LogPosition copy(Member source, LogPosition atLeast) throws IOException {
+        Installation running = Objects.requireNonNull(installation);
+        running.pulling = true;
         try {
-            return state.install(source, atLeast);
+            return state.install(currentLeader().orElse(source), atLeast);
         } catch (IOException e) {
+            running.pulling = false;
             listener.notInstalled();
             throw e;
         }
+    }
+
+    /// An installation may be queued for hours, after which its notifier may lag or be gone.
+    private Optional<Member> currentLeader() {
+        return Optional.ofNullable(division)
+                .flatMap(own ->
+                        Optional.ofNullable(own.getInfo().getLeaderId())
+                                .filter(leader -> !leader.equals(own.getId()))
+                                .map(leader -> own.getRaftConf().getPeer(leader)))
+                .map(peer -> new Member(RatisNames.replica(peer.getId()), peer.getAddress()));
     }
 
     @Override
@@ -378,6 +448,8 @@ final class StateMachineAdapter extends BaseStateMachine
 
     @Override
     public void pause() {
+        // Ratis has taken the snapshot, and may begin the next before `reinitialize`.
+        installation = null;
         paused = true;
     }
 

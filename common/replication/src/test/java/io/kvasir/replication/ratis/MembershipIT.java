@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
+import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
@@ -74,6 +75,19 @@ final class MembershipIT {
             change(cluster, others);
             former.remove();
             assertThat(result(inFlight)).isInstanceOf(AppendResult.Rejected.class);
+        }
+    }
+
+    @Test
+    void addsReplicaThatIsInALaterTerm() {
+        try (TestCluster cluster = TestCluster.of(1, root)) {
+            cluster.write("one");
+            TestCluster.Node added = cluster.add("n2", "a");
+            added.rejoin(new LogPosition(50, 1));
+
+            change(cluster, cluster.members());
+
+            cluster.awaitTexts(added, List.of("one"));
         }
     }
 

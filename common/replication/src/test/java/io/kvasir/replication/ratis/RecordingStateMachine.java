@@ -6,6 +6,7 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.StateMachine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +65,12 @@ final class RecordingStateMachine implements StateMachine {
     volatile CountDownLatch installGate;
 
     volatile boolean copying;
+
+    /// Whether a snapshot that waits for `installGate` reports no new data.
+    volatile boolean copyStalls;
+
+    private volatile long copyIndex;
+    private final AtomicInteger copiedBytes = new AtomicInteger(1);
 
     RecordingStateMachine(Disk disk, Function<ReplicaId, RecordingStateMachine> others) {
         this.disk = disk;
@@ -161,6 +168,7 @@ final class RecordingStateMachine implements StateMachine {
             all = other.applied();
             at = other.applied;
         }
+        copyIndex = at.index();
         waitForGate();
         if (at.index() < atLeast.index()) {
             throw new IOException(at + " is less than " + atLeast);
@@ -173,6 +181,13 @@ final class RecordingStateMachine implements StateMachine {
         }
         installs.add(at);
         return at;
+    }
+
+    @Override
+    public SnapshotProgress installProgress() {
+        return copying
+                ? new SnapshotProgress(copyIndex, copiedBytes.addAndGet(copyStalls ? 0 : 1))
+                : SnapshotProgress.WAITING;
     }
 
     private void waitForGate() throws IOException {

@@ -11,11 +11,11 @@ final class RetainedEntriesTest {
     @Test
     void limitsSmallEntriesByCount() {
         RetainedEntries kept = new RetainedEntries(new RatisConfig.Retention(100, 1 << 20));
-        assertThat(kept.first(0)).isLessThanOrEqualTo(1);
+        assertThat(kept.first(0, Long.MAX_VALUE)).isLessThanOrEqualTo(1);
         for (long index = 1; index <= 1000; index++) {
             kept.applied(index, 10);
         }
-        assertThat(kept.first(0)).isEqualTo(901);
+        assertThat(kept.first(0, Long.MAX_VALUE)).isEqualTo(901);
     }
 
     @Test
@@ -42,14 +42,25 @@ final class RetainedEntriesTest {
     }
 
     @Test
+    void retainsMinutesOfSmallEntriesForLargeStateWithinTheHeap() {
+        RetainedEntries kept = new RetainedEntries(RatisConfig.Retention.DEFAULT);
+        for (long index = 1; index <= 1_000_000; index++) {
+            kept.applied(index, 1000);
+        }
+
+        assertThat(kept.first(10L << 30, Long.MAX_VALUE)).isLessThan(1_000_000 - 600 * 500);
+        assertThat(kept.first(10L << 30, 2000)).isEqualTo(998_001);
+    }
+
+    @Test
     void doesNotRetainEntriesSkippedBySnapshot() {
         RetainedEntries kept = new RetainedEntries(new RatisConfig.Retention(100, 1 << 20));
         kept.applied(1, 10);
         kept.applied(5000, 10);
-        assertThat(kept.first(0)).isEqualTo(4901);
+        assertThat(kept.first(0, Long.MAX_VALUE)).isEqualTo(4901);
     }
 
     private static long keptBytes(RetainedEntries kept, long stateBytes, long last) {
-        return (last + 1 - Math.max(1, kept.first(stateBytes))) * LARGE;
+        return (last + 1 - Math.max(1, kept.first(stateBytes, Long.MAX_VALUE))) * LARGE;
     }
 }

@@ -99,7 +99,7 @@ class StreamLogAppenderIT {
     }
 
     @Test
-    void failedAppenderIsReplaced() {
+    void failedAppenderResumesWithItsFollowerStillAMember() {
         try (TestCluster cluster = TestCluster.of(3, root)) {
             cluster.write("one");
             TestCluster.Node leader = cluster.leader();
@@ -113,11 +113,11 @@ class StreamLogAppenderIT {
             });
 
             assertThat(TestCluster.result(thread).isVirtual()).isTrue();
-            await().atMost(TestCluster.LONG).until(() -> !thread.join().isAlive());
-            assertThat(failing.isRunning()).isFalse();
-            assertThat(appender(leader, follower)).isNotSameAs(failing);
             cluster.write("two");
             cluster.awaitConverged();
+            StreamLogAppender current = appender(leader, follower);
+            assertThat(current.getLeaderState().isFollowerBootstrapping(current.getFollower()))
+                    .isFalse();
         }
     }
 

@@ -1,7 +1,9 @@
 package io.kvasir.replication.ratis.leader;
 
 import io.kvasir.model.cluster.DiskPressure;
-import io.kvasir.replication.ratis.transport.DiskSignal;
+import io.kvasir.replication.SnapshotProgress;
+import io.kvasir.replication.progress.FollowerReport;
+import io.kvasir.replication.ratis.transport.ExtensionFields;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -10,6 +12,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -27,16 +31,6 @@ public final class FollowerTap implements LeaderState {
     /// The limit on rounds tracked for in-flight requests. Dropping one only loses its
     /// confirmation.
     private static final int ROUNDS_MAX = 1024;
-
-    /// A follower that installs a snapshot blocks log purging for this long after its last report.
-    private static final long INSTALL_HOLD_NANOS = 60_000_000_000L;
-
-    /// Longer than any snapshot transfer. It bounds log growth if the installation fails
-    /// repeatedly.
-    private static final long INSTALL_NANOS_MAX = 7 * 3_600_000_000_000L;
-
-    /// Long enough for a flush to finish and the log to be purged.
-    private static final long RELEASE_NANOS = 600_000_000_000L;
 
     private static final long ANSWER_POLL_NANOS = 2_000_000;
 
@@ -63,10 +57,7 @@ public final class FollowerTap implements LeaderState {
     private volatile long confirmedRound = -1;
     private volatile long contactNanos;
     private volatile boolean heartbeatPending;
-    private volatile DiskPressure disk = DiskPressure.NONE;
-    private volatile long installFirst = Long.MAX_VALUE;
-    private volatile long installBeganNanos;
-    private volatile long installsNanos;
+    private volatile FollowerReport report = FollowerReport.NONE;
 
     public FollowerTap(
             RaftServer.Division replica,
@@ -129,16 +120,27 @@ public final class FollowerTap implements LeaderState {
 
     /// Records a response to a snapshot notification from a follower that knows no later leader. It
     /// may respond to nothing else while it installs.
-    void onInstallResponse() {
+    void onInstallResponse(InstallSnapshotReplyProto reply, long firstIndex) {
         contactNanos = System.nanoTime();
+        FollowerReport sent = ExtensionFields.report(reply);
+        if (reply.getResult() == InstallSnapshotResult.IN_PROGRESS && sent.snapshot() == null) {
+            // Servers up to 0.4.0 report nothing here, so each response counts as progress.
+            var assumed = new SnapshotProgress(firstIndex, contactNanos - createdNanos);
+            sent = new FollowerReport(report.disk(), report.freeBytes(), assumed);
+        }
+        report = sent;
+    }
+
+    FollowerReport report() {
+        return report;
     }
 
     public DiskPressure disk() {
-        return disk;
+        return report.disk();
     }
 
     public boolean isFull() {
-        return disk.isAtLeast(DiskPressure.FULL);
+        return disk().isAtLeast(DiskPressure.FULL);
     }
 
     public long matchIndex() {
@@ -169,31 +171,6 @@ public final class FollowerTap implements LeaderState {
         return contactNanos - begun > 0;
     }
 
-    void installs(long firstIndex, long nowNanos) {
-        if (installFirst == Long.MAX_VALUE) {
-            installBeganNanos = nowNanos;
-        }
-        installFirst = Math.min(installFirst, firstIndex);
-        installsNanos = nowNanos;
-    }
-
-    /// The first index that an installing follower will need, or `Long.MAX_VALUE`.
-    long heldFrom(long nowNanos) {
-        long first = installFirst;
-        if (first == Long.MAX_VALUE) {
-            return first;
-        }
-        long tooLong = nowNanos - installBeganNanos - INSTALL_NANOS_MAX;
-        if (follower.getMatchIndex() >= first
-                || nowNanos - installsNanos > INSTALL_HOLD_NANOS
-                || tooLong > RELEASE_NANOS) {
-            installFirst = Long.MAX_VALUE;
-            return Long.MAX_VALUE;
-        }
-        // Release the hold for a while, or it would be renewed before the log is purged.
-        return tooLong > 0 ? Long.MAX_VALUE : first;
-    }
-
     void closed() {
         taps.remove(this);
     }
@@ -212,7 +189,7 @@ public final class FollowerTap implements LeaderState {
     }
 
     void heartbeatTaken(AppendEntriesReplyProto reply) {
-        disk = DiskSignal.of(reply);
+        report = ExtensionFields.report(reply);
         heartbeatPending = false;
         contactNanos = System.nanoTime();
         onFollowerCommitIndex(follower, reply.getFollowerCommit());
@@ -234,12 +211,14 @@ public final class FollowerTap implements LeaderState {
                 }
             }
         }
-        return requests.of(entries, previous, callId);
+        long now = System.nanoTime();
+        return ExtensionFields.withHold(
+                requests.of(entries, previous, callId), taps.holds().oldest(now), now);
     }
 
     @Override
     public void onAppendEntriesReply(LogAppender from, AppendEntriesReplyProto reply) {
-        disk = DiskSignal.of(reply);
+        report = ExtensionFields.report(reply);
         leadership.onAppendEntriesReply(from, reply);
         AppendResult result = reply.getResult();
         // INCONSISTENCY concerns only the log: the follower accepts this leader and term.

@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis.leader;
 
+import io.kvasir.replication.progress.LogHolds;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.LogReader;
 import io.kvasir.replication.ratis.transport.LogConnections;
@@ -11,6 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.jspecify.annotations.Nullable;
@@ -24,25 +26,30 @@ public final class FollowerTaps {
     private final LogConnections connections;
     private final LogReader reader;
     private final EntryMemory memory;
+    private final long stallNanos;
+    private final LogHolds holds = new LogHolds();
     private @Nullable LeaderState leadership;
     private volatile Map<RaftPeerId, FollowerTap> live = Map.of();
 
     /// @param round the ReadIndex round that a new request belongs to
     /// @param onResponse runs after each response from a live follower
     /// @param onAppended called when a member's match index advances
+    /// @param stallNanos how long a hold on the log lasts without progress
     public FollowerTaps(
             LongSupplier round,
             Runnable onResponse,
             Consumer<FollowerInfo> onAppended,
             LogConnections connections,
             LogReader reader,
-            EntryMemory memory) {
+            EntryMemory memory,
+            long stallNanos) {
         this.round = round;
         this.onResponse = onResponse;
         this.onAppended = onAppended;
         this.connections = connections;
         this.reader = reader;
         this.memory = memory;
+        this.stallNanos = stallNanos;
     }
 
     /// The connections that appenders use to reach their followers.
@@ -56,6 +63,14 @@ public final class FollowerTaps {
 
     public EntryMemory memory() {
         return memory;
+    }
+
+    public LogHolds holds() {
+        return holds;
+    }
+
+    long stallNanos() {
+        return stallNanos;
     }
 
     long round() {
@@ -128,24 +143,20 @@ public final class FollowerTaps {
         return delay != Long.MAX_VALUE && faster > 0 && 2 * faster >= all.size();
     }
 
-    /// Whether the responsive followers with free disk space form a majority with the leader.
-    boolean haveSpaceForMajority(long contactNanosMin) {
-        Map<RaftPeerId, FollowerTap> all = live;
-        return 2
-                        * all.values().stream()
-                                .filter(tap ->
-                                        tap.contactNanos() - contactNanosMin > 0 && !tap.isFull())
-                                .count()
-                >= all.size();
+    /// Whether the voters that have disk space and keep up form a quorum with the leader.
+    boolean carryQuorum(RaftServer.Division leader, long nowNanos) {
+        ToLongFunction<FollowerTap> carries =
+                tap -> {
+                    StreamLogAppender its = tap.appender();
+                    return its != null && its.carriesQuorum(nowNanos) ? 1 : 0;
+                };
+        return Quorum.reached(leader.getRaftConf(), leader.getId(), peer -> of(peer, carries)) > 0;
     }
 
-    /// The first index that the log must retain.
-    public long heldFrom(long nowNanos) {
-        long first = Long.MAX_VALUE;
-        for (FollowerTap tap : live.values()) {
-            first = Math.min(first, tap.heldFrom(nowNanos));
-        }
-        return first;
+    /// Whether a new member has recently received snapshot data, or gained on the leader.
+    public boolean isJoinProgressing(long nowNanos) {
+        return appenders()
+                .anyMatch(each -> each.isJoining() && each.progress().hold().isActive(nowNanos));
     }
 
     /// The last index that all followers have; `Long.MAX_VALUE` if there are none.

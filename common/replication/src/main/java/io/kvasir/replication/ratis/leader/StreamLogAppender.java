@@ -1,12 +1,15 @@
 package io.kvasir.replication.ratis.leader;
 
-import io.kvasir.model.cluster.DiskPressure;
+import io.kvasir.replication.progress.FollowerReport;
+import io.kvasir.replication.progress.Hold;
+import io.kvasir.replication.progress.Progress;
+import io.kvasir.replication.progress.Progress.Observation;
+import io.kvasir.replication.progress.Progress.State;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.LogReader;
 import io.kvasir.replication.ratis.transport.AppendPacer;
 import io.kvasir.replication.ratis.transport.Liveness;
 import io.kvasir.replication.ratis.transport.LogConnections;
-import io.kvasir.replication.ratis.transport.LogConnections.Connection;
 import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -15,9 +18,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.conf.RaftProperties;
@@ -27,18 +28,16 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.impl.Staging;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.CachedEntries;
-import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,8 @@ import org.slf4j.LoggerFactory;
 
 /// The sender of a leader's log to one follower (decision 25). The thread that appends an entry
 /// also sends it, and network threads handle the responses. The appender's own thread does the work
-/// that may block: due heartbeats, evicted entries, snapshot notifications and error recovery.
+/// that may block: due heartbeats, evicted entries, snapshot notifications and error recovery. It
+/// alone advances the follower's [Progress], which decides what is sent.
 @SuppressWarnings("ReferenceEquality") // streams are compared by identity
 public final class StreamLogAppender extends VirtualThreadAppender implements AppendPacer.Sender {
     private static final Logger LOG = LoggerFactory.getLogger(StreamLogAppender.class);
@@ -55,10 +55,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     /// No entry is added to a request that has reached this size.
     private static final int REQUEST_BYTES = 256 << 10;
 
-    private static final long INSTALL_CALL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
-
-    /// After this long without a response, only one evicted entry is read per request, because it
-    /// will probably be rejected again.
+    /// After this long without a response, a follower counts as silent.
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final StickySignal signal = new StickySignal(this);
@@ -76,9 +73,14 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     private final LogReader reader;
     private final EntryMemory memory;
     private final RetryPolicy pauses;
+    private final SnapshotNotifier notifier;
     private final long responseTimeoutNanos;
     private volatile @Nullable AppendStream stream;
-    private long installCalledNanos = System.nanoTime() - INSTALL_CALL_NANOS_MIN;
+    private volatile Progress progress;
+
+    /// Whether a snapshot notification has had its final response. Confined to the appender's
+    /// thread.
+    private boolean notified;
 
     public StreamLogAppender(
             RaftServer.Division division,
@@ -98,6 +100,33 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
                         RaftServerConfigKeys.Log.Appender.RETRY_POLICY_KEY);
         this.responseTimeoutNanos =
                 RaftServerConfigKeys.Rpc.requestTimeout(properties).toLong(TimeUnit.NANOSECONDS);
+        this.notifier = new SnapshotNotifier(follower, connections, responseTimeoutNanos);
+        this.progress = taps.holds().resumed(follower.getId().toString());
+        if (isJoining()) {
+            // Ratis assumes an empty log, but an earlier attempt may have filled it.
+            follower.setNextIndex(getRaftLog().getNextIndex());
+        }
+    }
+
+    Progress progress() {
+        return progress;
+    }
+
+    boolean isJoining() {
+        return getLeaderState().isFollowerBootstrapping(getFollower());
+    }
+
+    /// Whether nothing that [Progress] decides on is pending, so that any thread may send.
+    private boolean isSteady() {
+        return progress.state() == State.REPLICATE && !tap.report().isLowOnSpace() && !isJoining();
+    }
+
+    /// Whether this follower has space for new entries, and acknowledges them promptly.
+    boolean carriesQuorum(long nowNanos) {
+        return isSteady()
+                && !tap.isFull()
+                && nowNanos - tap.contactNanos() < SILENT_NANOS
+                && delayNanos(nowNanos) < SILENT_NANOS;
     }
 
     public LogConnections connections() {
@@ -147,9 +176,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     /// if it cannot.
     long delayNanos(long nowNanos) {
         AppendStream open = stream;
-        return open == null || getLeaderState().isFollowerBootstrapping(getFollower())
-                ? Long.MAX_VALUE
-                : open.delayNanos(nowNanos);
+        return open == null || isJoining() ? Long.MAX_VALUE : open.delayNanos(nowNanos);
     }
 
     private boolean canWait() {
@@ -196,7 +223,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         }
         try {
             return open == stream
-                    && !getLeaderState().isFollowerBootstrapping(getFollower())
+                    && isSteady()
                     && send(open, this::entriesOnHeap)
                     && !shouldSendAppendEntries();
         } catch (IOException | IllegalStateException closing) {
@@ -207,7 +234,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     }
 
     @Override
-    public void run() throws IOException {
+    public void run() throws IOException, InterruptedException {
         try {
             while (isRunning()) {
                 runDeferred();
@@ -216,8 +243,6 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
                 pauseAfterErrors();
                 signal.await();
             }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
         } finally {
             endStream();
         }
@@ -255,9 +280,9 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         signal.signal();
     }
 
-    /// Wakes the appender's thread if there is something to send.
+    /// Wakes the appender's thread if there is something to send or to decide.
     void wakeIfPending() {
-        if (!canWait()) {
+        if (!isSteady() || !canWait()) {
             signal.signal();
         }
     }
@@ -270,13 +295,65 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         }
     }
 
+    private Observation advance() {
+        long now = System.nanoTime();
+        FollowerInfo follower = getFollower();
+        RaftLog log = getRaftLog();
+        long committed = commitIndex();
+        if (isJoining()) {
+            // An idle group sends no entry that would confirm the log from an earlier attempt.
+            var _ = follower.updateMatchIndex(Math.min(follower.getCommitIndex(), committed));
+        }
+        long next = follower.getNextIndex();
+        FollowerReport report = tap.report();
+        Observation seen =
+                new Observation(
+                        log.getStartIndex(),
+                        committed,
+                        follower.getMatchIndex(),
+                        logReaches(next),
+                        now - tap.contactNanos() < SILENT_NANOS,
+                        report.isLowOnSpace() && !taps.carryQuorum(getServer(), now),
+                        bytes -> CachedEntries.exceed(log, next, committed, bytes),
+                        report);
+        Progress before = progress;
+        progress = before.next(seen, now + taps.stallNanos());
+        if (!progress.hold().equals(before.hold())) {
+            taps.holds().update(follower.getId().toString(), progress);
+        }
+        if (isJoining()
+                && progress.state() == State.REPLICATE
+                && !follower.hasAttemptedToInstallSnapshot()) {
+            // Ratis makes it a voter only with this flag.
+            follower.setAttemptedToInstallSnapshot();
+            tap.onFollowerSuccessAppendEntries(follower);
+        }
+        return seen;
+    }
+
+    private boolean logReaches(long next) {
+        if (next <= RaftLog.LEAST_VALID_LOG_INDEX && isJoining() && !notified) {
+            // An empty replica learns the group's members from a notification.
+            return false;
+        }
+        long first = getRaftLog().getStartIndex();
+        return next >= getRaftLog().getNextIndex()
+                || (first >= 0 && next > first)
+                || (next == first
+                        && (next == RaftLog.LEAST_VALID_LOG_INDEX
+                                || getPrevious(next) != null
+                                || (notified && next == getFollower().getSnapshotIndex() + 1)));
+    }
+
     private void sendDue() throws IOException, InterruptedException {
+        Observation seen = advance();
         if (!shouldSendAppendEntries()) {
             return;
         }
-        TermIndex first = shouldNotifyToInstallSnapshot();
-        if (first != null) {
-            requestInstall(first);
+        if (progress.notifies(seen)) {
+            notifier.send(() -> newInstallSnapshotNotificationRequest(firstEntry()))
+                    .ifPresent(this::onInstallResponse);
+            var _ = advance();
         }
         sending.lock();
         try {
@@ -289,8 +366,9 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
                                 memory::windowBytes);
                 stream = open;
             }
-            Entries entries = first == null ? this::entries : (_, _) -> List.of();
-            while (isRunning() && send(open, entries)) {}
+            while (isRunning() && send(open, this::entries)) {
+                var _ = advance();
+            }
         } finally {
             sending.unlock();
         }
@@ -317,7 +395,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         TermIndex previous = getPrevious(next);
         int remainingBytes = (int) Math.min(REQUEST_BYTES, open.freeBytes());
         List<LogEntryProto> entries =
-                remainingBytes > 0 && isKnownBefore(next, previous) && !lacksSpace(next)
+                remainingBytes > 0 && isKnownBefore(next, previous) && progress.sendsEntries()
                         ? source.from(next, remainingBytes)
                         : List.of();
         if (entries.isEmpty() && !due) {
@@ -334,15 +412,6 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         follower.updateLastRpcSendTime(entries.isEmpty());
         open.send(request, call, next);
         return true;
-    }
-
-    /// A follower that is low on disk space gets entries only if they need it to commit, when the
-    /// leader admits no new data, and if it has little to catch up on.
-    private boolean lacksSpace(long next) {
-        return tap.disk().isAtLeast(DiskPressure.LOW)
-                && (taps.haveSpaceForMajority(System.nanoTime() - SILENT_NANOS)
-                        || CachedEntries.exceed(
-                                getRaftLog(), next, commitIndex(), 4L * REQUEST_BYTES));
     }
 
     private boolean isKnownBefore(long next, @Nullable TermIndex previous) {
@@ -362,9 +431,9 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         if (!recent.isEmpty()) {
             return recent;
         }
-        boolean silent = System.nanoTime() - tap.contactNanos() > SILENT_NANOS;
+
         try {
-            return reader.read(getRaftLog(), next, silent ? 1 : bytesMax);
+            return reader.read(getRaftLog(), next, progress.state() == State.PROBE ? 1 : bytesMax);
         } catch (NoSuchFileException renamed) {
             signal.signal();
             return List.of();
@@ -426,6 +495,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
             AppendStream open = stream;
             if (open != null) {
                 stream = null;
+                open.firstUnacked().ifPresent(getFollower()::setNextIndex);
                 open.end();
                 connections.giveBack(open.connection(), System.nanoTime());
             }
@@ -468,7 +538,9 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         return next == getFollower().getNextIndex()
                 && next == getRaftLog().getNextIndex()
                 && !tap.awaitsResponse()
-                && !getLeaderState().isFollowerBootstrapping(getFollower());
+                && !isJoining()
+                // Only the stream carries holds.
+                && taps.holds().oldest(System.nanoTime()).equals(Hold.NONE);
     }
 
     /// Handles the response to a heartbeat from [#takeHeartbeat].
@@ -487,54 +559,20 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     @Override
     public boolean onFollowerTerm(long followerTerm) {
         try {
-            return isRunning() && getLeaderState().onFollowerTerm(getFollower(), followerTerm);
+            return isRunning() && Staging.stepDownIfBehind(tap.leadership(), followerTerm);
         } catch (IllegalStateException ended) {
             // This replica is already in a later term.
             return false;
         }
     }
 
-    /// Ratis also requests a snapshot if the log starts exactly at the follower's next index and
-    /// the previous entry's term is unknown. A follower that has reported a state up to that index
-    /// needs the log instead, and would otherwise be notified forever.
-    @Override
-    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
-        return super.shouldInstallSnapshot(hasSnapshot) && !hasAllBeforeLog();
-    }
-
-    private boolean hasAllBeforeLog() {
-        FollowerInfo follower = getFollower();
-        long next = follower.getNextIndex();
-        return follower.hasAttemptedToInstallSnapshot()
-                && next == follower.getSnapshotIndex() + 1
-                && next == getRaftLog().getStartIndex();
-    }
-
-    /// @param first the first entry that the follower will receive from the log after the snapshot
-    private void requestInstall(TermIndex first) throws InterruptedException {
-        long rest = installCalledNanos + INSTALL_CALL_NANOS_MIN - System.nanoTime();
-        if (rest > 0) {
-            TimeUnit.NANOSECONDS.sleep(rest);
-        }
-        installCalledNanos = System.nanoTime();
-        getFollower().updateLastRpcSendTime(false);
-        Connection connection = connections.take(getFollower().getPeer().getAddress());
-        try {
-            var method = RaftServerProtocolServiceGrpc.getInstallSnapshotMethod();
-            CallOptions options =
-                    CallOptions.DEFAULT.withDeadlineAfter(
-                            responseTimeoutNanos, TimeUnit.NANOSECONDS);
-            var reply =
-                    ClientCalls.futureUnaryCall(
-                            connection.channel().newCall(method, options),
-                            newInstallSnapshotNotificationRequest(first));
-            onInstallResponse(first, reply.get(2 * responseTimeoutNanos, TimeUnit.NANOSECONDS));
-        } catch (ExecutionException | TimeoutException e) {
-            getFollower().getErrorState().updateErrorCount(true);
-            LOG.info("{}: the snapshot notification failed: {}", this, e.toString());
-        } finally {
-            connections.giveBack(connection, System.nanoTime());
-        }
+    /// The log's first entry, or its next one if it is empty.
+    private TermIndex firstEntry() {
+        RaftLog log = getRaftLog();
+        TermIndex first = log.getTermIndex(log.getStartIndex());
+        return first != null
+                ? first
+                : TermIndex.valueOf(getServer().getInfo().getCurrentTerm(), log.getNextIndex());
     }
 
     @Override
@@ -542,18 +580,15 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         return new AppendRequests(getServer(), tap.leadership(), getFollower()).notification(first);
     }
 
-    private void onInstallResponse(TermIndex first, InstallSnapshotReplyProto reply) {
-        FollowerInfo follower = getFollower();
-        follower.updateLastRpcResponseTime();
-        follower.getErrorState().updateErrorCount(false);
+    private void onInstallResponse(InstallSnapshotReplyProto reply) {
         if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
-            tap.onInstallResponse();
+            tap.onInstallResponse(reply, getRaftLog().getStartIndex());
         }
         switch (reply.getResult()) {
-            case SUCCESS, SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
+            case SUCCESS, SNAPSHOT_UNAVAILABLE -> notified = true;
             case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> installed(reply.getSnapshotIndex());
             case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-            case IN_PROGRESS -> tap.installs(first.getIndex(), System.nanoTime());
+            case IN_PROGRESS -> {}
             default ->
                     LOG.warn(
                             "{}: unexpected response to a snapshot notification: {}",
@@ -570,7 +605,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
                 open.forget(callId.get());
             }
             getFollower().setSnapshotIndex(index);
-            getFollower().setAttemptedToInstallSnapshot();
+            notified = true;
         } finally {
             sending.unlock();
         }

@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
 abstract class VirtualThreadAppender extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(VirtualThreadAppender.class);
 
+    private static final long FAILURE_PAUSE_MILLIS = 250;
+
     private final Thread thread;
 
     /// Set by the first call of `start` or `stopAsync`. Ratis may call either more than once.
@@ -25,7 +27,7 @@ abstract class VirtualThreadAppender extends LogAppenderBase {
 
     VirtualThreadAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
         super(division, leader, follower);
-        thread = Thread.ofVirtual().name(toString()).unstarted(this::runOrRestart);
+        thread = Thread.ofVirtual().name(toString()).unstarted(this::runUntilStopped);
     }
 
     @Override
@@ -47,19 +49,22 @@ abstract class VirtualThreadAppender extends LogAppenderBase {
         return stopped;
     }
 
-    /// The leadership replaces a failed appender with a new one.
-    private void runOrRestart() {
+    /// Ratis would replace a failed appender. Its follower would then count as a new member
+    /// forever, and one that is new would be made a voter without any appender.
+    private void runUntilStopped() {
         try {
-            run();
+            while (isRunning()) {
+                try {
+                    run();
+                } catch (IOException | RuntimeException | Error e) {
+                    if (isRunning()) {
+                        LOG.warn("{} failed; resuming it", this, e);
+                        Thread.sleep(FAILURE_PAUSE_MILLIS);
+                    }
+                }
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (IOException | RuntimeException | Error e) {
-            if (isRunning()) {
-                LOG.warn("{} failed; restarting it", this, e);
-                getLeaderState().restart(this);
-            } else {
-                LOG.info("{} failed while stopping: {}", this, e.toString());
-            }
         } finally {
             var _ = super.stopAsync();
             stopped.complete(LifeCycle.State.CLOSED);

@@ -10,6 +10,21 @@ public record EntryMemory(long limitBytes, IntSupplier groups) {
     /// More is useless: a follower that lags this far is sent whole segments.
     private static final long GROUP_BYTES_MAX = 4L << 20;
 
+    /// Ratis indexes every entry of a log on the heap, cached or not, with about this many bytes.
+    private static final long INDEX_BYTES = 200;
+
+    private static final long HEAP_ENTRIES = Runtime.getRuntime().maxMemory() / INDEX_BYTES;
+
+    /// The limit on the entries that one group retains for lagging followers.
+    public long retainedEntriesMax() {
+        return Math.max(1000, HEAP_ENTRIES / 8 / Math.max(1, groups.getAsInt()));
+    }
+
+    /// The limit on the further entries that all groups hold for followers that are being repaired.
+    public static long heldEntriesMax() {
+        return HEAP_ENTRIES / 4;
+    }
+
     /// One group's budget for applied entries. They are cached for slightly lagging followers;
     /// other followers are served from the log files.
     public long groupBytes() {

@@ -1,0 +1,130 @@
+package io.kvasir.replication.progress;
+
+import io.kvasir.replication.SnapshotProgress;
+import java.util.function.LongPredicate;
+
+/// The state machine of one follower, on its leader (decision 5). Only progress renews a follower's
+/// hold on the log, so a transfer may take any time, and one that stalls soon costs nothing.
+///
+/// @param copied the last snapshot progress that renewed the hold
+/// @param lagMin the fewest entries that the follower has lacked in this catch-up
+public record Progress(State state, Hold hold, SnapshotProgress copied, long lagMin) {
+    public enum State {
+        /// Its position is unconfirmed, or it is silent: few entries are read from disk for it.
+        PROBE,
+        /// It is close to the commit index: entries are sent as they are appended, and a new member
+        /// may vote.
+        REPLICATE,
+        /// It reads old entries, which are held while it gains on the leader.
+        CATCH_UP,
+        /// Its disk is low, and the entries commit without it or do not fit: it gets heartbeats.
+        PAUSED,
+        /// It needs a snapshot, and no usable one is arriving.
+        AWAIT_SNAPSHOT,
+        /// It receives a snapshot, and the entries after that are held while data arrives.
+        SNAPSHOT
+    }
+
+    /// The facts that the leader has about its log and the follower.
+    ///
+    /// @param matchIndex negative until the follower has confirmed an entry
+    /// @param logReaches whether the log has the follower's next entry, or will have it
+    /// @param needed whether the other replicas lack a quorum that has disk space and keeps up
+    /// @param lacksMoreThan whether the unsent committed entries exceed a number of bytes
+    public record Observation(
+            long firstIndex,
+            long commitIndex,
+            long matchIndex,
+            boolean logReaches,
+            boolean responsive,
+            boolean needed,
+            LongPredicate lacksMoreThan,
+            FollowerReport report) {
+        long lag() {
+            return commitIndex - matchIndex;
+        }
+    }
+
+    // A member that lacks more would delay the commits that need it.
+    static final long CLOSE_ENTRIES_MAX = 1000;
+    static final long CLOSE_BYTES_MAX = 8 << 20;
+
+    /// Entries of this size fit in the space that a full node releases from its ballast.
+    static final long ALWAYS_FITS_BYTES = 1 << 20;
+
+    /// Entries take space twice between their flush and their purge, but only this many at a time.
+    static final long UNPURGED_BYTES_MAX = 32 << 20;
+
+    private static final long UNKNOWN = Long.MAX_VALUE;
+
+    public static final Progress INITIAL =
+            new Progress(State.PROBE, Hold.NONE, SnapshotProgress.WAITING, UNKNOWN);
+
+    /// @param renewedUntilNanos the end of a hold that this observation renews
+    public Progress next(Observation seen, long renewedUntilNanos) {
+        SnapshotProgress snapshot = seen.report().snapshot();
+        if (snapshot != null) {
+            return installing(snapshot, seen, renewedUntilNanos);
+        }
+        if (!seen.logReaches()) {
+            // It may have just finished its snapshot.
+            return to(State.AWAIT_SNAPSHOT, hold);
+        }
+        if (seen.report().isLowOnSpace() && !(seen.needed() && fits(seen))) {
+            return to(State.PAUSED, Hold.NONE);
+        }
+        if (!seen.responsive() || seen.matchIndex() < 0) {
+            return to(State.PROBE, hold);
+        }
+        return seen.lag() < CLOSE_ENTRIES_MAX && !seen.lacksMoreThan().test(CLOSE_BYTES_MAX)
+                ? to(State.REPLICATE, Hold.NONE)
+                : catchingUp(seen, renewedUntilNanos);
+    }
+
+    private Progress installing(
+            SnapshotProgress snapshot, Observation seen, long renewedUntilNanos) {
+        if (!snapshot.hasBegun() || snapshot.index() + 1 < seen.firstIndex()) {
+            return new Progress(State.AWAIT_SNAPSHOT, Hold.NONE, snapshot, UNKNOWN);
+        }
+        Hold held = snapshot.equals(copied) ? hold : new Hold(snapshot.index(), renewedUntilNanos);
+        return new Progress(State.SNAPSHOT, held, snapshot, UNKNOWN);
+    }
+
+    private Progress catchingUp(Observation seen, long renewedUntilNanos) {
+        Hold held = hold;
+        if (lagMin != UNKNOWN && seen.lag() < lagMin) {
+            held = new Hold(seen.matchIndex(), renewedUntilNanos);
+        } else if (seen.matchIndex() > hold.index()) {
+            held = new Hold(seen.matchIndex(), hold.untilNanos());
+        }
+        return new Progress(State.CATCH_UP, held, copied, Math.min(lagMin, seen.lag()));
+    }
+
+    private Progress to(State next, Hold held) {
+        return new Progress(next, held, copied, UNKNOWN);
+    }
+
+    private static boolean fits(Observation seen) {
+        long free = seen.report().freeBytes();
+        long usable = free - Math.min(free / 2, UNPURGED_BYTES_MAX);
+        return !seen.lacksMoreThan().test(Math.max(ALWAYS_FITS_BYTES, usable));
+    }
+
+    /// The progress with which a new appender continues.
+    public Progress resumed() {
+        return to(State.PROBE, hold);
+    }
+
+    public boolean sendsEntries() {
+        return switch (state) {
+            case PROBE, REPLICATE, CATCH_UP -> true;
+            case PAUSED, AWAIT_SNAPSHOT, SNAPSHOT -> false;
+        };
+    }
+
+    /// Whether to send a snapshot notification. It starts or ends a transfer, and carries the
+    /// group's members. A failed transfer is not repeated if the log suffices.
+    public boolean notifies(Observation seen) {
+        return state == State.SNAPSHOT || !seen.logReaches();
+    }
+}

@@ -1,0 +1,129 @@
+package io.kvasir.replication.ratis;
+
+import static io.kvasir.replication.ratis.TestCluster.LONG;
+import static io.kvasir.replication.ratis.TestCluster.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.kvasir.replication.ReplicatedLog.MembershipResult;
+import io.kvasir.replication.ratis.TestCluster.Node;
+import io.kvasir.replication.ratis.convert.RatisNames;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Snapshot transfers during which more is written than the log retains.
+final class LongCopyIT {
+    @TempDir Path root;
+
+    private final CountDownLatch copied = new CountDownLatch(1);
+
+    private static RatisConfig forgetful(RatisConfig config) {
+        return TestCluster.longElectionTimeouts(config)
+                .withFlush(new RatisConfig.Flush(5, 1 << 20, Duration.ofHours(1)))
+                .withKept(new RatisConfig.Retention(1, 1));
+    }
+
+    @Test
+    void copySurvivesChangeOfLeader() {
+        try (TestCluster cluster = TestCluster.of(2, root, LongCopyIT::forgetful)) {
+            Node first = cluster.leader();
+            Node second = cluster.except(first).getFirst();
+            Node added = addAfterPurge(cluster);
+            var change = first.log.changeMembers(cluster.members());
+            await().atMost(LONG).until(() -> added.state.copying);
+            long snapshot = first.state.position().index();
+
+            cluster.writeLarge("b", 24, 600_000);
+            // Longer than a purge takes.
+            await().atMost(LONG)
+                    .during(Duration.ofSeconds(4))
+                    .until(() -> firstIndex(cluster, second) <= snapshot);
+            assertThat(result(first.log.transferLeadership(second.id)))
+                    .isInstanceOf(MembershipResult.Done.class);
+            assertThat(result(change)).isInstanceOf(MembershipResult.NotDone.class);
+            cluster.writeLarge("c", 8, 600_000);
+            change = second.log.changeMembers(cluster.members());
+            copied.countDown();
+
+            assertThat(result(change)).isInstanceOf(MembershipResult.Done.class);
+            cluster.awaitConverged();
+            assertThat(added.state.installs).hasSize(1);
+        }
+    }
+
+    @Test
+    void changeEndsOnlyWithoutProgressAndKeepsTheLeader() {
+        Duration stall = Duration.ofSeconds(4);
+        try (TestCluster cluster =
+                TestCluster.of(
+                        1,
+                        root,
+                        config ->
+                                forgetful(config)
+                                        .withElectionTimeouts(
+                                                Duration.ofSeconds(1), Duration.ofSeconds(2))
+                                        .withStallTimeout(stall))) {
+            Node leader = cluster.leader();
+            long term = leader.log.leadership().term();
+            Node added = addAfterPurge(cluster);
+            var change = leader.log.changeMembers(cluster.members());
+            await().atMost(LONG).during(stall.plusSeconds(1)).until(() -> !change.isDone());
+
+            added.state.copyStalls = true;
+
+            assertThat(result(change)).isInstanceOf(MembershipResult.NotDone.class);
+            assertThat(leader.leads()).isTrue();
+            // The transfer ends while no leader sends to it, and the group stays idle.
+            copied.countDown();
+            await().atMost(LONG)
+                    .until(() ->
+                            added.log.status().commitIndex() == leader.log.status().commitIndex());
+            assertThat(result(leader.log.changeMembers(cluster.members())))
+                    .isInstanceOf(MembershipResult.Done.class);
+            assertThat(leader.log.leadership().term()).isEqualTo(term);
+            assertThat(added.state.installs).hasSize(1);
+        }
+    }
+
+    @Test
+    void failingCopiesHoldNoLog() {
+        try (TestCluster cluster = TestCluster.of(1, root, LongCopyIT::forgetful)) {
+            Node leader = cluster.leader();
+            Node added = addAfterPurge(cluster);
+            added.state.installFailures.set(1000);
+            var _ = leader.log.changeMembers(cluster.members());
+            await().atMost(LONG).until(() -> added.state.installFailures.get() < 999);
+
+            writeUntilPurged(cluster, List.of(leader));
+        }
+    }
+
+    /// Starts a server whose replica needs a snapshot, which arrives when `copied` opens.
+    private Node addAfterPurge(TestCluster cluster) {
+        writeUntilPurged(cluster, List.copyOf(cluster.nodes.values()));
+        Node added = cluster.add("added", "a");
+        added.create(List.of());
+        added.state.installGate = copied;
+        return added;
+    }
+
+    private static void writeUntilPurged(TestCluster cluster, List<Node> nodes) {
+        long before = cluster.leader().state.position().index();
+        cluster.writeLarge("a", 16, 600_000);
+        nodes.forEach(node ->
+                await().atMost(LONG.dividedBy(2)).until(() -> firstIndex(cluster, node) > before));
+    }
+
+    private static long firstIndex(TestCluster cluster, Node node) throws IOException {
+        return node.server
+                .raft()
+                .getDivision(RatisNames.group(cluster.group))
+                .getRaftLog()
+                .getStartIndex();
+    }
+}
