@@ -8,11 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// A monitor that tails the servers' logs and keeps every record that reports a server error.
-/// Records are timestamped with this process's clock, because faults skew the servers' clocks.
+/// A monitor that tails the servers' logs and keeps every record that reports a server error, and
+/// their [ReplicaEvents]. Records are timestamped with this process's clock, because faults skew
+/// the servers' clocks.
 public final class LogWatch implements AutoCloseable {
     private static final long POLL_MILLIS = 250;
     private static final int READ_BYTES_MAX = 16 << 20;
@@ -62,6 +64,26 @@ public final class LogWatch implements AutoCloseable {
         return logs.stream().flatMap(log -> log.read().stream()).toList();
     }
 
+    /// All snapshot pulls so far, in order for each receiver.
+    public synchronized List<SnapshotPull> pulls() {
+        logs.forEach(Log::read);
+        return logs.stream().flatMap(log -> log.events.pulls().stream()).toList();
+    }
+
+    public long snapshotsInstalled() {
+        return pulls().stream()
+                .filter(pull -> pull.state() == SnapshotPull.State.INSTALLED)
+                .count();
+    }
+
+    /// The number of a partition's leadership transfers so far.
+    public synchronized long transfers(long partition) {
+        logs.forEach(Log::read);
+        return logs.stream()
+                .mapToLong(log -> Collections.frequency(log.events.transfers(), partition))
+                .sum();
+    }
+
     @Override
     public void close() {
         closed = true;
@@ -73,6 +95,7 @@ public final class LogWatch implements AutoCloseable {
         private final String server;
         private final Path file;
         private final List<LoggedError> complaints = new ArrayList<>();
+        private final ReplicaEvents events;
         private long readBytes;
 
         /// Whether the last record was an error.
@@ -81,6 +104,7 @@ public final class LogWatch implements AutoCloseable {
         Log(String server, Path file) {
             this.server = server;
             this.file = file;
+            this.events = new ReplicaEvents(server);
         }
 
         /// Consumes complete lines only, because the last one may be partly written.
@@ -116,6 +140,7 @@ public final class LogWatch implements AutoCloseable {
                 complaining = true;
             } else if (RECORD.matcher(line).lookingAt()) {
                 complaining = false;
+                events.take(line, System.nanoTime());
             } else if (complaining) {
                 complaints.add(complaints.removeLast().with(line));
             }

@@ -54,6 +54,26 @@ final class PacketFilters implements ServerLinks {
         run(server, "tc qdisc replace dev eth0 root tbf rate " + limit + "ms");
     }
 
+    @Override
+    public void slowPort(String server, int port, List<String> others, int kilobytesPerSecond) {
+        // Packets that no filter matches bypass the queue.
+        run(server, "tc qdisc replace dev eth0 root handle 1: htb");
+        run(
+                server,
+                "tc class add dev eth0 parent 1: classid 1:1 htb rate %dkbps"
+                        .formatted(kilobytesPerSecond));
+        for (String other : others) {
+            String match =
+                    "match ip sport "
+                            + port
+                            + " 0xffff match ip dst "
+                            + Addresses.of(addresses, other);
+            run(
+                    server,
+                    "tc filter add dev eth0 parent 1: protocol ip u32 " + match + " flowid 1:1");
+        }
+    }
+
     /// The delay does not survive the recreation of the server's namespace.
     @Override
     public void delay(String server, DelayRange range) {

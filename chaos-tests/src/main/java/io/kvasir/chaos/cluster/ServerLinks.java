@@ -22,6 +22,9 @@ public interface ServerLinks {
     /// @param queueMillis the maximum queueing delay
     void slow(String server, int kilobytesPerSecond, int burstBytes, int queueMillis);
 
+    /// Limits the bandwidth of what one port of a server sends to some other servers.
+    void slowPort(String server, int port, List<String> others, int kilobytesPerSecond);
+
     /// Delays each of a server's outgoing packets by a random time.
     void delay(String server, DelayRange range);
 

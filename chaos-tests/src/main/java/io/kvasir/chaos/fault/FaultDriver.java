@@ -16,10 +16,12 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// The fault scheduler. It injects and heals faults in sequence until stopped, using every
-/// requested kind once before repeating any. Sometimes a second fault overlaps the first.
+/// requested kind once before repeating any. A second fault often overlaps the first: usually one
+/// of its [FaultPairs], and sometimes one that may cost the quorum.
 public final class FaultDriver {
     /// Kinds that may overlap another fault: they destroy nothing and heal immediately.
     private static final List<FaultKind> COMPANY =
@@ -46,6 +48,16 @@ public final class FaultDriver {
     /// Lets clients connect and servers finish starting, which is no part of a failover.
     private static final Duration REST_BEFORE_TIMED = Duration.ofSeconds(10);
 
+    /// The kinds that a long run begins with, because it may end before it has drawn all.
+    private static final Set<FaultKind> REPAIRS =
+            EnumSet.of(
+                    FaultKind.COPY_SLOW,
+                    FaultKind.DISK_HUNG,
+                    FaultKind.DISK_FULL,
+                    FaultKind.PACKET_LOSS);
+
+    private static final Duration LONG_RUN = Duration.ofMinutes(10);
+    private static final int UNPAIRED_ONE_IN = 3;
     private static final int COMPANY_ONE_IN = 5;
     private static final long REST_MILLIS_MIN = 2_000;
     private static final long REST_MILLIS_MAX = 8_000;
@@ -107,12 +119,18 @@ public final class FaultDriver {
         if (wanted.isEmpty() || System.nanoTime() - untilNanos >= 0) {
             return false;
         }
-        FaultKind kind = draw();
+        FaultKind kind = draw(untilNanos);
+        Optional<FaultKind> partner = drawPartner(kind);
         if (kind.isTimed() && !kind.boundsLatency()) {
             Thread.sleep(REST_BEFORE_TIMED);
         }
         revive();
-        if ((kind.destroys() || kind.isTimed()) && !becomesWhole(kind)) {
+        boolean needsWhole =
+                kind.destroys()
+                        || kind.isTimed()
+                        || kind == FaultKind.DISK_HUNG
+                        || partner.isPresent();
+        if (needsWhole && !becomesWhole(kind)) {
             return true;
         }
         if (kind.boundsLatency()) {
@@ -120,18 +138,43 @@ public final class FaultDriver {
             return true;
         }
         Fault fault = maker.make(kind);
-        boolean company = !kind.destroys() && random.nextInt(COMPANY_ONE_IN) == 0;
-        FaultKind second = COMPANY.get(random.nextInt(COMPANY.size()));
+        Optional<Overlap> company = drawCompany(kind).map(this::overlap);
+        Optional<Overlap> second =
+                partner.map(other ->
+                                FaultPairs.shareNode(kind, other)
+                                        ? new Overlap(
+                                                other, () -> maker.makeOn(other, fault.target()))
+                                        : overlap(other))
+                        .or(() -> company);
         long rest = random.nextLong(REST_MILLIS_MIN, REST_MILLIS_MAX);
         perform(
                 kind,
                 kind.isTimed() ? fault.lasting(TIMED) : fault,
                 kind.isTimed() ? System.nanoTime() + TIMED.toNanos() : untilNanos,
-                company && wanted.contains(second) && kind.mayMeet(second)
-                        ? Optional.of(second)
-                        : Optional.empty());
+                second);
         sleepUntil(System.nanoTime() + rest * 1_000_000, untilNanos);
         return true;
+    }
+
+    /// A second fault, whose targets are chosen when it begins.
+    private record Overlap(FaultKind kind, Supplier<Fault> fault) {}
+
+    private Overlap overlap(FaultKind kind) {
+        return new Overlap(kind, () -> maker.make(kind));
+    }
+
+    private Optional<FaultKind> drawPartner(FaultKind first) {
+        List<FaultKind> partners =
+                FaultPairs.partners(first).stream().filter(wanted::contains).toList();
+        return partners.isEmpty() || random.nextInt(UNPAIRED_ONE_IN) == 0
+                ? Optional.empty()
+                : Optional.of(partners.get(random.nextInt(partners.size())));
+    }
+
+    private Optional<FaultKind> drawCompany(FaultKind first) {
+        boolean company = random.nextInt(COMPANY_ONE_IN) == 0;
+        return Optional.of(COMPANY.get(random.nextInt(COMPANY.size())))
+                .filter(second -> company && wanted.contains(second) && first.mayMeet(second));
     }
 
     private void measure(FaultKind kind, Probes probing) throws InterruptedException {
@@ -165,11 +208,14 @@ public final class FaultDriver {
                 });
     }
 
-    private FaultKind draw() {
+    private FaultKind draw(long untilNanos) {
         if (deck.isEmpty()) {
             deck.addAll(wanted);
             for (int i = deck.size() - 1; i > 0; i--) {
                 Collections.swap(deck, i, random.nextInt(i + 1));
+            }
+            if (made.isEmpty() && untilNanos - System.nanoTime() > LONG_RUN.toNanos()) {
+                deck.sort(Comparator.comparing(REPAIRS::contains));
             }
             // The faults of zones come first, so that short runs have them.
             deck.sort(Comparator.comparing(kind -> kind.needs() == FaultKind.Needs.ZONES));
@@ -285,7 +331,7 @@ public final class FaultDriver {
         return records().getLast().failure().isEmpty();
     }
 
-    private void perform(FaultKind kind, Fault fault, long untilNanos, Optional<FaultKind> second)
+    private void perform(FaultKind kind, Fault fault, long untilNanos, Optional<Overlap> second)
             throws InterruptedException {
         long injected = System.nanoTime();
         String detail = "";
@@ -297,7 +343,14 @@ public final class FaultDriver {
             log.accept(kind + ": " + fault.target() + (detail.isEmpty() ? "" : ", " + detail));
             if (second.isPresent()) {
                 sleepUntil(System.nanoTime() + fault.lasts().toNanos() / 2, untilNanos);
-                perform(second.get(), maker.make(second.get()), untilNanos, Optional.empty());
+                if (System.nanoTime() - untilNanos < 0) {
+                    log.accept(second.get().kind() + " overlaps " + kind);
+                    perform(
+                            second.get().kind(),
+                            second.get().fault().get(),
+                            untilNanos,
+                            Optional.empty());
+                }
             }
             sleepUntil(lasting + fault.lasts().toNanos(), untilNanos);
         } catch (InterruptedException e) {

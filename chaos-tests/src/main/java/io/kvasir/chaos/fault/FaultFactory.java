@@ -6,6 +6,7 @@ import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.FakeClock;
 import io.kvasir.chaos.cluster.LoopDisks;
 import io.kvasir.chaos.fault.FaultKind.Needs;
+import io.kvasir.launcher.ServerProcess;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -15,6 +16,8 @@ final class FaultFactory {
     private static final int REPLICATION = 3;
 
     private final DisposableCluster cluster;
+    private final ClusterWatch watch;
+    private final Healing healing;
     private final TargetSelector aim;
     private final ProcessFaults processes;
     private final MachineFaults machine;
@@ -31,6 +34,8 @@ final class FaultFactory {
             OverloadFault overload) {
         this.overload = overload;
         this.cluster = cluster;
+        this.watch = watch;
+        this.healing = healing;
         this.aim = new TargetSelector(cluster, watch, random);
         this.processes = new ProcessFaults(cluster, healing, aim, random);
         this.machine = new MachineFaults(aim, random);
@@ -108,7 +113,22 @@ final class FaultFactory {
         };
     }
 
+    /// Makes a fault that hits this node, whatever its role.
+    Fault makeOn(FaultKind kind, String name) {
+        ServerProcess node = cluster.server(name);
+        return switch (kind) {
+            case KILL_FOLLOWER -> processes.killed(List.of(node));
+            case PAUSE_FOLLOWER -> processes.paused(List.of(node));
+            case DISK_STALLED -> machine.stalled(disks(), node);
+            case ISOLATED_FOLLOWER -> network.orElseThrow().isolated(node);
+            default -> throw new IllegalArgumentException(kind + " selects its own target");
+        };
+    }
+
     Fault make(FaultKind kind) {
+        if (kind == FaultKind.COPY_SLOW) {
+            return new SlowCopyFault(cluster, watch, healing, operator).make(aim, processes);
+        }
         if (kind.needs() == Needs.NETWORK) {
             return network.orElseThrow().make(kind);
         }
@@ -151,7 +171,8 @@ final class FaultFactory {
             case DISK_FULL -> machine.full(disks());
             case DISK_READ_ONLY -> machine.readOnly(disks());
             case DISK_SLOW -> machine.slow(disks());
-            case DISK_STALLED -> machine.stalled(disks());
+            case DISK_STALLED -> machine.stalled(disks(), aim.leader());
+            case DISK_HUNG -> machine.hung(disks());
             case DISK_FAILING -> machine.failing(disks());
             case DISK_OUTAGE -> machine.outage(disks(), cluster.nodes());
             case POWER_CUT -> machine.powerCut(disks(), List.of(aim.node()));

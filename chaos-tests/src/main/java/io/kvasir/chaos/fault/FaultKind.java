@@ -29,6 +29,9 @@ public enum FaultKind {
     COPY_DISTURBED(
             Needs.NOTHING,
             "a node loses its disk, and a leader is killed during snapshot transfer"),
+    COPY_SLOW(
+            Needs.NETWORK,
+            "a node loses its disk; its snapshot takes over a minute, and the leader changes"),
     TORN_LOG(Needs.NOTHING, "a Raft log is truncated on a stopped node"),
     FLIPPED_LOG(Needs.NOTHING, "a bit of a Raft log flips on a stopped node"),
     FLIPPED_JOURNAL(Needs.NOTHING, "a bit of the shared Raft journal flips on a stopped node"),
@@ -65,6 +68,7 @@ public enum FaultKind {
     DISK_READ_ONLY(Needs.LOOP_DISKS, "the disk of a node becomes read-only"),
     DISK_SLOW(Needs.LOOP_DISKS, "the disk of a node is slow"),
     DISK_STALLED(Needs.LOOP_DISKS, "all disk writes of a node block for a while"),
+    DISK_HUNG(Needs.LOOP_DISKS, "the same for 50 s; its partitions must find other leaders"),
     DISK_FAILING(Needs.LOOP_DISKS, "all writes and syncs of a running node fail"),
     DISK_OUTAGE(
             Needs.LOOP_DISKS,
@@ -145,6 +149,8 @@ public enum FaultKind {
                         && (other == KILL_CONTROL_LEADER || other == PAUSE_CONTROL_LEADER);
         return !destroys()
                 && !isTimed()
+                // A second failed node would excuse a leader that stays on its hung disk.
+                && this != DISK_HUNG
                 && !losesTime
                 && needs != Needs.ZONES
                 && !(noControlPlane && other == KILL_CONTROL_LEADER);
@@ -179,6 +185,8 @@ public enum FaultKind {
                     PAUSE_CONTROL_LEADER,
                     PAUSE_ROUTER,
                     CONTROL_CUT_OFF,
+                    PACKET_LOSS,
+                    PACKET_DELAY,
                     SPLIT,
                     MERGE,
                     TRANSFER,
@@ -214,6 +222,7 @@ public enum FaultKind {
     public boolean destroys() {
         return switch (this) {
             case WIPE,
+                    COPY_SLOW,
                     COPY_DISTURBED,
                     TORN_LOG,
                     FLIPPED_LOG,

@@ -22,6 +22,9 @@ final class MachineFaults {
     /// Short enough that the file system need not write back its own metadata meanwhile.
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(2);
 
+    /// Longer than the outage that the checker `service` allows.
+    private static final Duration HUNG = Duration.ofSeconds(50);
+
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration WRITE_BACK_MAX = Duration.ofSeconds(2);
     private static final Duration RESUME_POLL = Duration.ofMillis(200);
@@ -178,8 +181,11 @@ final class MachineFaults {
                 });
     }
 
-    Fault stalled(LoopDisks disks) {
-        ServerProcess node = aim.leader();
+    Fault hung(LoopDisks disks) {
+        return stalled(disks, aim.leader()).lasting(HUNG);
+    }
+
+    Fault stalled(LoopDisks disks, ServerProcess node) {
         return new Fault(
                 node.name(),
                 lasts(),

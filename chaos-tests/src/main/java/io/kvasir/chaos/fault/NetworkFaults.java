@@ -79,7 +79,7 @@ final class NetworkFaults {
     }
 
     /// Isolates a server. The run's own clients are not cut off.
-    private Fault isolated(ServerProcess server) {
+    Fault isolated(ServerProcess server) {
         return fault(
                 server.name(),
                 () ->

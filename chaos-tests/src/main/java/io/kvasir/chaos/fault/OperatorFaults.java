@@ -77,6 +77,22 @@ final class OperatorFaults {
                         .build());
     }
 
+    /// Requests a leadership transfer to a replica on none of these nodes.
+    String transferAwayFrom(long partition, List<String> nodes) {
+        String to =
+                watch.last().stream()
+                        .flatMap(last -> last.getPartitionsList().stream())
+                        .map(PartitionStatus::getPartition)
+                        .filter(each -> each.getId() == partition)
+                        .flatMap(each -> nodesOf(each).stream())
+                        .filter(node -> !nodes.contains(node))
+                        .findFirst()
+                        .orElse("");
+        return ordered(
+                ClusterGrpc.getTransferLeaderMethod(),
+                TransferLeaderRequest.newBuilder().setPartition(partition).setToNode(to).build());
+    }
+
     Fault move() {
         Partition partition = partition();
         List<String> holders = nodesOf(partition);

@@ -1,6 +1,7 @@
 package io.kvasir.chaos.judge;
 
 import io.kvasir.chaos.cluster.LogWatch.LoggedError;
+import io.kvasir.chaos.cluster.SnapshotPull;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.testkit.checker.Checker;
@@ -18,6 +19,7 @@ public final class Checkers {
 
     /// @param recorder the clients' other recorded operations
     /// @param complaints the errors in the local servers' logs
+    /// @param pulls the snapshot pulls in those logs; empty if the logs cannot be read
     /// @param lacks the cluster's remaining problem when healing timed out; empty if none
     /// @param bankTotal the expected sum of all accounts
     /// @param unread the data that could not be read at the end, by checker; a loss in it would go
@@ -26,6 +28,7 @@ public final class Checkers {
             History history,
             Recorder recorder,
             List<LoggedError> complaints,
+            Optional<List<SnapshotPull>> pulls,
             List<FaultRecord> faults,
             Optional<String> lacks,
             long bankTotal,
@@ -45,6 +48,11 @@ public final class Checkers {
                         evidence.complaints(),
                         evidence.faults(),
                         evidence.lacks()));
+        evidence.pulls()
+                .ifPresent(pulls ->
+                        verdicts.put(
+                                "replication",
+                                Replication.check(pulls, evidence.faults(), evidence.lacks())));
         if (!recorder.ttlReads().isEmpty()) {
             verdicts.put("expiry", ExpiryCheck.check(recorder.ttlReads(), evidence.faults()));
         }

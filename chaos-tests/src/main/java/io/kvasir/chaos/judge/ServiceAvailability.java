@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /// An availability checker: no partition is unavailable for long while a majority of its replicas
 /// remains, or after the others have returned.
@@ -81,13 +82,20 @@ public final class ServiceAvailability {
         return until;
     }
 
-    /// The number of replicas lost to this fault and to any overlapping ones.
+    /// The number of replicas lost to this fault and to any overlapping ones. A node counts once.
     private static int replicasLost(FaultRecord fault, List<FaultRecord> faults) {
         return faults.stream()
                 .filter(other ->
                         other.injectedNanos() <= fault.healedNanos()
                                 && fault.injectedNanos() <= end(other, faults))
-                .mapToInt(other -> other.kind().replicasLost())
+                .collect(
+                        Collectors.toMap(
+                                FaultRecord::target,
+                                other -> other.kind().replicasLost(),
+                                Math::max))
+                .values()
+                .stream()
+                .mapToInt(Integer::intValue)
                 .sum();
     }
 

@@ -34,7 +34,7 @@ public final class Mutations {
     /// Checkers that a faulty server triggers directly. They would mask that no other checker
     /// detected the mutation.
     private static final List<String> OF_THE_SERVERS =
-            List.of("liveness", "server-errors", "service");
+            List.of("liveness", "replication", "server-errors", "service");
 
     private final Path work;
     private final Seed seed;

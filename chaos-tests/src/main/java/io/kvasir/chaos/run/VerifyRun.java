@@ -324,6 +324,7 @@ public final class VerifyRun {
                     history,
                     recorder,
                     cluster.map(own -> own.logs().complaints()).orElse(List.of()),
+                    cluster.map(own -> own.logs().pulls()),
                     faults(),
                     lacks,
                     workload.bankTotal(),

@@ -83,7 +83,14 @@ class CheckersTest {
             Recorder recorder, Optional<String> lacks, Map<String, String> unread) {
         return Checkers.judge(
                 new Checkers.Evidence(
-                        History.of(List.of()), recorder, List.of(), List.of(), lacks, 800, unread));
+                        History.of(List.of()),
+                        recorder,
+                        List.of(),
+                        Optional.empty(),
+                        List.of(),
+                        lacks,
+                        800,
+                        unread));
     }
 
     @Test

@@ -46,6 +46,7 @@ class InterimCheckersTest {
                         judge.settled(READ_OF_UNRECORDED_WRITE, nanos),
                         new Recorder(),
                         List.of(),
+                        Optional.empty(),
                         List.of(),
                         Optional.empty(),
                         0,

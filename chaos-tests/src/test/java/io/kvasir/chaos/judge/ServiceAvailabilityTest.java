@@ -53,7 +53,7 @@ class ServiceAvailabilityTest {
     @Test
     void overlappingFaultsOnTwoNodesLoseQuorum() {
         FaultRecord first = fault(FaultKind.PAUSE_LEADER, 100, 180);
-        FaultRecord second = fault(FaultKind.KILL_FOLLOWER, 110, 170);
+        FaultRecord second = fault(FaultKind.KILL_FOLLOWER, "node-2", 110, 170);
         assertThat(judged(outage(110, 190), first, second).holds()).isTrue();
         assertThat(judged(outage(110, 190), first).holds()).isFalse();
         assertThat(judged(outage(110, 190), first, fault(FaultKind.KILL_ROUTER, 110, 170)).holds())
@@ -61,8 +61,17 @@ class ServiceAvailabilityTest {
     }
 
     @Test
+    void pairThatLeavesQuorumExcusesNoOutage() {
+        FaultRecord hung = fault(FaultKind.DISK_HUNG, 100, 150);
+        FaultRecord sameNode = fault(FaultKind.ISOLATED_FOLLOWER, 125, 130);
+        FaultRecord loss = fault(FaultKind.PACKET_LOSS, "node-2, 3%", 125, 130);
+        assertThat(judged(outage(100, 151), hung, sameNode).holds()).isFalse();
+        assertThat(judged(outage(100, 151), hung, loss).holds()).isFalse();
+    }
+
+    @Test
     void wipedNodeCountsAsLostUntilRebuilt() {
-        FaultRecord wipe = fault(FaultKind.WIPE, 50, 60);
+        FaultRecord wipe = fault(FaultKind.WIPE, "node-2", 50, 60);
         FaultRecord kill = fault(FaultKind.KILL_LEADER, 100, 170);
         assertThat(judged(outage(100, 180), wipe, kill).holds()).isTrue();
     }

@@ -1,0 +1,32 @@
+package io.kvasir.chaos.cluster;
+
+/// One attempt of a node to copy a partition, as its log reports it.
+///
+/// @param endedNanos when it was installed, failed or superseded; `begunNanos` while it runs
+/// @param removed whether the receiver has removed the replica since
+public record SnapshotPull(
+        String receiver,
+        long partition,
+        String source,
+        long begunNanos,
+        long endedNanos,
+        State state,
+        boolean removed) {
+    public enum State {
+        RUNNING,
+        INSTALLED,
+        FAILED
+    }
+
+    SnapshotPull ended(State outcome, long nowNanos) {
+        return state == State.RUNNING
+                ? new SnapshotPull(
+                        receiver, partition, source, begunNanos, nowNanos, outcome, removed)
+                : this;
+    }
+
+    SnapshotPull withReplicaRemoved() {
+        return new SnapshotPull(
+                receiver, partition, source, begunNanos, endedNanos, state, /* removed= */ true);
+    }
+}
