@@ -94,6 +94,14 @@ final class ClusterView {
     }
 
     void await(String what, Duration timeout, Predicate<DescribeClusterResponse> wanted) {
+        await(what, timeout, POLL_INTERVAL, wanted);
+    }
+
+    void await(
+            String what,
+            Duration timeout,
+            Duration interval,
+            Predicate<DescribeClusterResponse> wanted) {
         AtomicReference<Object> last = new AtomicReference<>();
         BooleanSupplier isReached =
                 () -> {
@@ -106,7 +114,7 @@ final class ClusterView {
                         return false;
                     }
                 };
-        if (!Polling.until(isReached, POLL_INTERVAL, timeout)) {
+        if (!Polling.until(isReached, interval, timeout)) {
             throw new IllegalStateException(
                     "timed out after "
                             + timeout.toSeconds()

@@ -2,6 +2,7 @@ package io.kvasir.chaos.demo;
 
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.file.DirectoryContent;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -87,6 +88,50 @@ public final class DemoCommand {
                 work -> ElasticDemo.run(screen, work, bytes),
                 this::printFigures,
                 json);
+    }
+
+    @Command(
+            name = "repair",
+            description = {
+                "Load a cluster that has default settings, then rebuild a wiped node, split, add"
+                        + " a node, drain one, scrub, and restart after a crash, all under steady"
+                        + " writes. Print the duration and write latency of each step.",
+                "Exit status 1 on a failed or lost write, a repeated copy, or a step that stalls."
+            },
+            mixinStandardHelpOptions = true)
+    int runRepair(
+            @Option(
+                            names = "--gb",
+                            paramLabel = "N",
+                            defaultValue = "0.2",
+                            description = "Gigabytes of items to load (default: 0.2).")
+                    double gigabytes,
+            @Option(
+                            names = "--rate",
+                            paramLabel = "N",
+                            defaultValue = "500",
+                            description = "Writes per second (default: 500).")
+                    int rate,
+            @Option(
+                            names = "--dir",
+                            paramLabel = "DIR",
+                            description = "The working directory (default: a temporary one).")
+                    @Nullable Path directory,
+            @Option(names = "--keep", description = "Keep data and logs.") boolean keep)
+            throws Exception {
+        if (!(gigabytes >= 0.1 && gigabytes <= 1000)) {
+            throw new InvalidArgumentException("gb is " + gigabytes + "; it must be 0.1 to 1000");
+        }
+        if (rate < 1 || rate > 2000) {
+            throw new InvalidArgumentException("rate is " + rate + "; it must be 1 to 2000");
+        }
+        long bytes = (long) (gigabytes * BYTES_PER_GIGABYTE);
+        return run(
+                directory,
+                keep,
+                work -> RepairDemo.run(screen, work, bytes, rate),
+                this::printFigures,
+                /* json= */ false);
     }
 
     private interface Demo {
