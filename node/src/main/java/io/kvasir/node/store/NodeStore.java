@@ -25,6 +25,12 @@ public interface NodeStore extends AutoCloseable {
     /// @throws IllegalStateException if `from` has no store, or `to` has one
     PartitionStore copy(PartitionId from, PartitionId to);
 
+    /// Whether a file of the partition's store is known to be corrupt. Such a store keeps its data
+    /// and accepts writes, but some reads fail. Does not block.
+    default boolean isDamaged(PartitionId partition) {
+        return false;
+    }
+
     /// Removes a partition's store. Idempotent.
     void drop(PartitionId partition);
 

@@ -56,7 +56,7 @@ class PartitionStateMachineTest {
 
     /// Otherwise the node would hit the block and exit on every start.
     @Test
-    void doesNotRereadCorruptBlockFoundDuringSplit() throws IOException {
+    void remembersCorruptBlockFoundDuringSplit() throws IOException {
         try (RocksNodeStore stores = open()) {
             PartitionStateMachine machine =
                     PartitionStateMachine.create(
@@ -80,7 +80,7 @@ class PartitionStateMachineTest {
                     .isInstanceOf(CorruptionException.class);
         }
         try (RocksNodeStore stores = open()) {
-            assertThat(stores.partitions()).as("set aside").isEmpty();
+            assertThat(stores.isDamaged(PARTITION)).isTrue();
         }
     }
 

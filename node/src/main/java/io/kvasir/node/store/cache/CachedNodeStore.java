@@ -47,6 +47,11 @@ public final class CachedNodeStore implements NodeStore {
     }
 
     @Override
+    public boolean isDamaged(PartitionId partition) {
+        return store.isDamaged(partition);
+    }
+
+    @Override
     public void drop(PartitionId partition) {
         store.drop(partition);
     }

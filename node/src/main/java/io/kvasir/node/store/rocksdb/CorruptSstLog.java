@@ -1,7 +1,6 @@
 package io.kvasir.node.store.rocksdb;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -14,20 +13,23 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A file beside the database that lists the SST files found corrupt at run time, one name per
-/// line. A compaction that hits one makes the whole database read-only, and would hit it again
-/// after a restart, so the next start must first drop the affected partitions.
+/// line. Their partitions stay quarantined after a restart, and are not compacted.
 final class CorruptSstLog {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptSstLog.class);
 
     /// RocksDB identifies the corrupt file by its path in the error message.
     private static final Pattern TABLE = Pattern.compile("(\\d+\\.sst)");
+
+    private static final Pattern MISSING = Pattern.compile("random read: .*\\.sst: No such file");
 
     private final Path file;
     private final Path database;
@@ -38,21 +40,43 @@ final class CorruptSstLog {
         this.file = file;
         this.database = database;
         if (Files.exists(file)) {
-            tables.addAll(Files.readAllLines(file));
+            // The fault may have been in memory, or an operator may have restored the file.
+            TABLE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                    .results()
+                    .map(MatchResult::group)
+                    .filter(table -> !RocksScrub.isIntact(database.resolve(table)))
+                    .forEach(tables::add);
         }
     }
 
+    /// Whether an error means that a file is corrupt or missing.
+    static boolean isCorruption(RocksDBException failure) {
+        String message = String.valueOf(failure.getMessage());
+        return (failure.getStatus() == null
+                        ? message.startsWith("Corruption")
+                        : failure.getStatus().getCode() == Status.Code.Corruption)
+                || MISSING.matcher(message).find();
+    }
+
     /// Durably records the file that the error names.
-    synchronized void note(RocksDBException corruption) {
+    ///
+    /// @return false if it names none
+    boolean note(RocksDBException corruption) {
         Matcher name = TABLE.matcher(String.valueOf(corruption.getMessage()));
-        if (!name.find() || tables.contains(name.group(1))) {
+        boolean named = name.find();
+        if (named) {
+            note(name.group(1));
+        }
+        return named;
+    }
+
+    synchronized void note(String table) {
+        if (tables.contains(table)) {
             return;
         }
-        Set<String> corrupt = namesOf(name.group(1));
+        Set<String> corrupt = namesOf(table);
         tables.addAll(corrupt);
-        LOG.error(
-                "damaged SST files: {}; their partitions will be quarantined at the next start",
-                corrupt);
+        LOG.error("damaged SST files: {}; their partitions are quarantined", corrupt);
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             ByteBuffer lines = StandardCharsets.UTF_8.encode(String.join("\n", corrupt) + "\n");
@@ -93,13 +117,14 @@ final class CorruptSstLog {
         return Set.copyOf(tables);
     }
 
-    /// Empties the list, once its files are gone from the database.
-    synchronized void clear() {
-        tables.clear();
+    /// Forgets files that are gone from the database.
+    synchronized void forget(Set<String> gone) {
         try {
-            Files.deleteIfExists(file);
+            if (tables.removeAll(gone) && tables.isEmpty()) {
+                Files.deleteIfExists(file);
+            }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + file, e);
+            LOG.warn("cannot delete {}", file, e);
         }
     }
 }

@@ -15,6 +15,9 @@ final class Generation {
     private final GapCache gaps = new GapCache();
     private volatile boolean dropped;
 
+    /// Whether one of its files is known to be corrupt.
+    volatile boolean damaged;
+
     Generation(int number, ColumnFamilyHandle handle) {
         this.number = number;
         this.handle = handle;

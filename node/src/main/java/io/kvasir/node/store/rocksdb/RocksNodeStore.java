@@ -2,11 +2,13 @@ package io.kvasir.node.store.rocksdb;
 
 import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
+import io.kvasir.node.store.StoreSalvage;
 import io.kvasir.runtime.http.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,8 +18,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
@@ -33,12 +38,13 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ExportImportFilesMetaData;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.ImportColumnFamilyOptions;
 import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.TickerType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +63,8 @@ public final class RocksNodeStore implements NodeStore {
     private final RocksOptions options;
     private final AccessOptions access;
     private final CorruptSstLog corruptSsts;
+    private final BackgroundErrors errors;
+    private final boolean flushOnClose;
     private volatile DoubleSupplier compactionShare = () -> 1;
 
     /// The total at the last update of the rate limit.
@@ -95,11 +103,16 @@ public final class RocksNodeStore implements NodeStore {
                 new RocksOptions(
                         config.cacheBytes(),
                         config.writeBufferBytes(),
-                        config.flushOnClose(),
                         DiskReserve.of(disk.totalBytes()));
         limitCompactions();
         this.access = new AccessOptions();
         this.corruptSsts = new CorruptSstLog(directory.resolve("damaged-tables"), database());
+        this.errors = new BackgroundErrors(corruptSsts);
+        this.flushOnClose = config.flushOnClose();
+        // A new database would delete the files of one that has lost its `CURRENT`.
+        options.database
+                .setLogger(errors)
+                .setCreateIfMissing(ManifestCheck.tables(database()).isEmpty());
         deleteTree(staging());
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         try (Options listing = new Options()) {
@@ -113,15 +126,14 @@ public final class RocksNodeStore implements NodeStore {
                             RocksDB.DEFAULT_COLUMN_FAMILY, options.columnFamily));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        this.database = opened(families, handles);
+        ManifestCheck.run(database(), families).forEach(corruptSsts::note);
+        this.database = RocksDB.open(options.database, database().toString(), families, handles);
         this.defaultFamily = handles.getFirst();
         adopt(families, handles);
+        isolateDamage();
         var _ =
                 clock.scheduleWithFixedDelay(
-                        this::updateRateLimit,
-                        RATE_UPDATE_SECONDS,
-                        RATE_UPDATE_SECONDS,
-                        TimeUnit.SECONDS);
+                        this::tick, RATE_UPDATE_SECONDS, RATE_UPDATE_SECONDS, TimeUnit.SECONDS);
     }
 
     /// @param share supplies the share of their full speed at which compactions may run
@@ -137,6 +149,15 @@ public final class RocksNodeStore implements NodeStore {
         long reserve = DiskReserve.of(disk.totalBytes()).bytes();
         options.limitCompactions(
                 free < (reclaiming ? reserve / 2 : reserve) ? free * 3 / 4 : 1L << 50);
+    }
+
+    private void tick() {
+        if (errors.hasFailed()) {
+            // RocksDB would retry forever, and keep flushes and stalled writes waiting.
+            database.cancelAllBackgroundWork(false);
+        }
+        isolateDamage();
+        updateRateLimit();
     }
 
     private void updateRateLimit() {
@@ -156,27 +177,37 @@ public final class RocksNodeStore implements NodeStore {
         }
     }
 
-    /// @param families the column families that had to be dropped are removed from this list
-    private RocksDB opened(List<ColumnFamilyDescriptor> families, List<ColumnFamilyHandle> handles)
-            throws RocksDBException {
-        String path = database().toString();
-        Set<String> noted = corruptSsts.tables();
-        if (!noted.isEmpty()) {
-            families.retainAll(
-                    CorruptSstRecovery.drop(database(), options.database, families, noted));
-            corruptSsts.clear();
+    private void isolateDamage() {
+        Set<String> unseen = new TreeSet<>(corruptSsts.tables());
+        if (unseen.isEmpty()) {
+            return;
         }
-        try {
-            return RocksDB.open(options.database, path, families, handles);
-        } catch (RocksDBException e) {
-            if (!CorruptSstRecovery.isCorruption(e)) {
-                throw e;
+        for (LiveFileMetaData file : database.getLiveFilesMetaData()) {
+            ColumnFamilyName name = ColumnFamilyName.parse(file.columnFamilyName());
+            RocksPartitionStore store = name == null ? null : stores.get(name.partition());
+            try {
+                if (unseen.remove(ManifestCheck.name(file)) && name != null && store != null) {
+                    store.isolate(name.generation());
+                }
+            } catch (RocksDBException | IllegalArgumentException e) {
+                LOG.warn("cannot stop the compactions of {}", name, e);
             }
-            families.retainAll(
-                    CorruptSstRecovery.drop(database(), options.database, families, Set.of()));
-            handles.clear();
-            return RocksDB.open(options.database, path, families, handles);
         }
+        corruptSsts.forget(unseen);
+    }
+
+    @Override
+    public boolean isDamaged(PartitionId partition) {
+        RocksPartitionStore store = stores.get(partition);
+        Generation generation = store == null ? null : store.current();
+        return generation != null && generation.damaged;
+    }
+
+    /// @param pause is called between records, and returns false to give up
+    /// @return empty if the partition has no store
+    public Optional<StoreSalvage> salvage(PartitionId partition, BooleanSupplier pause) {
+        return Optional.ofNullable(stores.get(partition))
+                .map(store -> new RocksSalvage(database, options, store, pause));
     }
 
     /// @throws StoreException if the directory cannot be opened, for example because another
@@ -230,15 +261,12 @@ public final class RocksNodeStore implements NodeStore {
     }
 
     private boolean hasData(Generation generation) {
-        try (RocksIterator iterator = database.newIterator(generation.handle())) {
-            iterator.seekToFirst();
-            return iterator.isValid();
-        }
+        return database.getColumnFamilyMetaData(generation.handle()).fileCount() > 0;
     }
 
     private RocksPartitionStore store(PartitionId partition, Generation generation) {
         return new RocksPartitionStore(
-                partition, database, generation, access, flushes, this::stage, corruptSsts);
+                partition, database, generation, access, flushes, this::stage, corruptSsts, errors);
     }
 
     @Override
@@ -333,7 +361,10 @@ public final class RocksNodeStore implements NodeStore {
                     database.createColumnFamilyWithImport(
                             new ColumnFamilyDescriptor(name, options.columnFamily), move, files));
         } catch (RocksDBException e) {
-            throw new StoreException("cannot import the cloned store of " + partition, e);
+            String message = "cannot import the cloned store of " + partition;
+            throw CorruptSstLog.isCorruption(e)
+                    ? new CorruptionException(message, e)
+                    : new StoreException(message, e);
         }
     }
 
@@ -441,11 +472,28 @@ public final class RocksNodeStore implements NodeStore {
         return options;
     }
 
+    /// After a failure, the Raft logs have what was not flushed.
+    private void flushAll() {
+        List<ColumnFamilyHandle> all =
+                stores.values().stream()
+                        .flatMap(store -> Stream.ofNullable(store.current()))
+                        .map(Generation::handle)
+                        .toList();
+        try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true)) {
+            database.flush(flush, all);
+        } catch (RocksDBException e) {
+            LOG.warn("cannot flush the store before closing it", e);
+        }
+    }
+
     @Override
     public void close() {
-        clock.close();
         options.rateLimiter.liftLimit();
         flushes.close();
+        if (flushOnClose && !stores.isEmpty()) {
+            flushAll();
+        }
+        clock.close();
         for (RocksPartitionStore store : stores.values()) {
             @Nullable Generation generation = store.current();
             if (generation != null) {
@@ -469,6 +517,7 @@ public final class RocksNodeStore implements NodeStore {
             access.close();
             database.close();
             options.close();
+            errors.close();
         } finally {
             lifecycleLock.writeLock().unlock();
         }

@@ -76,8 +76,6 @@ final class RocksOptions implements AutoCloseable {
     static final int TOMBSTONES_FOR_COMPACTION = 32_768;
 
     private static final long SPACE_BYTES_MAX = 1L << 60;
-    private static final int INFO_LOGS_KEPT = 3;
-    private static final long INFO_LOG_BYTES_MAX = 8L << 20;
 
     static {
         NativeLibrary.load();
@@ -96,10 +94,8 @@ final class RocksOptions implements AutoCloseable {
 
     /// @param cacheBytes the block cache size; write buffers are charged to it
     /// @param writeBufferBytes the total for the memtables of all partitions
-    /// @param flushOnClose whether a clean shutdown flushes the memtables
     /// @param reserve bounds the sizes of files and compactions, which must fit into it
-    RocksOptions(
-            long cacheBytes, long writeBufferBytes, boolean flushOnClose, DiskReserve reserve) {
+    RocksOptions(long cacheBytes, long writeBufferBytes, DiskReserve reserve) {
         long sstBytes =
                 reserve.bytes() == 0 ? SST_BYTES : Math.min(reserve.bytes() / 16, SST_BYTES);
         long memtableBytes = Math.min(MEMTABLE_BYTES_MAX, writeBufferBytes / 2);
@@ -111,8 +107,9 @@ final class RocksOptions implements AutoCloseable {
         CompressionOptions zstd = new CompressionOptions().setEnabled(true).setLevel(ZSTD_LEVEL);
         database =
                 new DBOptions()
-                        .setCreateIfMissing(true)
-                        .setParanoidChecks(true)
+
+                        // See BackgroundErrors.
+                        .setParanoidChecks(false)
                         .setWriteBufferManager(writeBuffers)
                         .setStatistics(statistics)
                         .setMaxBackgroundJobs(BACKGROUND_JOBS)
@@ -126,10 +123,8 @@ final class RocksOptions implements AutoCloseable {
                         // Otherwise the last reader of obsolete files or memtables frees them, and
                         // that may be a thread that others wait for.
                         .setAvoidUnnecessaryBlockingIO(true)
-                        .setAvoidFlushDuringShutdown(!flushOnClose)
-                        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                        .setKeepLogFileNum(INFO_LOGS_KEPT)
-                        .setMaxLogFileSize(INFO_LOG_BYTES_MAX);
+                        .setAvoidFlushDuringShutdown(true)
+                        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL);
         columnFamily =
                 compactingOnDeletion()
                         .setTableFormatConfig(tables(bloom))

@@ -27,6 +27,7 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.ExportImportFilesMetaData;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -34,7 +35,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /// The `PartitionStore` on one RocksDB column family.
@@ -50,6 +50,7 @@ final class RocksPartitionStore implements PartitionStore {
     private final RocksDB database;
     private final Executor flushes;
     private final CorruptSstLog corruptSsts;
+    private final BackgroundErrors errors;
     private final CopyTarget copies;
     private final AccessOptions access;
     private volatile @Nullable Generation current;
@@ -69,7 +70,8 @@ final class RocksPartitionStore implements PartitionStore {
             AccessOptions access,
             Executor flushes,
             CopyTarget copies,
-            CorruptSstLog corruptSsts) {
+            CorruptSstLog corruptSsts,
+            BackgroundErrors errors) {
         this.partition = partition;
         this.database = database;
         this.current = current;
@@ -77,6 +79,7 @@ final class RocksPartitionStore implements PartitionStore {
         this.flushes = flushes;
         this.copies = copies;
         this.corruptSsts = corruptSsts;
+        this.errors = errors;
     }
 
     @Override
@@ -239,6 +242,7 @@ final class RocksPartitionStore implements PartitionStore {
 
     @Override
     public void write(List<Mutation> mutations) {
+        errors.requireNone();
         Generation generation = acquire();
         try (WriteBatch batch = new WriteBatch(bytesOf(mutations))) {
             for (Mutation mutation : mutations) {
@@ -301,13 +305,14 @@ final class RocksPartitionStore implements PartitionStore {
 
     /// A generation that is dropped concurrently needs no flush: either the partition has left this
     /// node, or a durable snapshot has replaced it.
-    private void flushNow() {
+    void flushNow() {
         Generation generation = current;
         if (generation == null || !generation.acquire()) {
             return;
         }
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
             database.flush(options, generation.handle());
+            errors.requireNone();
         } catch (RocksDBException e) {
             if (!generation.isDropped()) {
                 throw failure("flush", e);
@@ -366,16 +371,36 @@ final class RocksPartitionStore implements PartitionStore {
 
     /// Flushes the store and merges its levels, which drops the deleted records.
     ///
-    /// @return false, with no effect, if level 0 has too many files
+    /// @return false, with no effect, if level 0 has too many files, or one file is corrupt
     boolean compact(CompactRangeOptions options, int level0FilesMax) throws RocksDBException {
         Generation generation = acquire();
         try {
             String files = database.getProperty(generation.handle(), "rocksdb.num-files-at-level0");
-            if (Integer.parseInt(files) > level0FilesMax) {
+            if (generation.damaged || Integer.parseInt(files) > level0FilesMax) {
                 return false;
             }
             database.compactRange(generation.handle(), null, null, options);
             return true;
+        } finally {
+            generation.release();
+        }
+    }
+
+    /// Stops the store's compactions, which would fail on a corrupt file again and again. That also
+    /// exempts it from the write stalls that would hold up all other stores.
+    void isolate(int number) throws RocksDBException {
+        Generation generation = current;
+        if (generation == null
+                || generation.number() != number
+                || generation.damaged
+                || !generation.acquire()) {
+            return;
+        }
+        try {
+            generation.damaged = true;
+            database.setOptions(
+                    generation.handle(),
+                    MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
         } finally {
             generation.release();
         }
@@ -423,7 +448,7 @@ final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    private Generation acquire() {
+    Generation acquire() {
         while (true) {
             Generation generation = current;
             if (generation == null) {
@@ -438,10 +463,10 @@ final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    private RuntimeException failure(String verb, RocksDBException cause) {
+    RuntimeException failure(String verb, RocksDBException cause) {
         String message = "cannot " + verb + " the store of partition " + partition + ": " + cause;
-        Status status = cause.getStatus();
-        if (status == null || status.getCode() != Status.Code.Corruption) {
+        if (!CorruptSstLog.isCorruption(cause)) {
+            errors.requireNone();
             return new StoreException(message, cause);
         }
         corruptSsts.note(cause);

@@ -55,6 +55,15 @@ final class RocksScrub implements StoreScrub {
         }
     }
 
+    static boolean isIntact(Path file) {
+        try {
+            verify(file, true);
+            return true;
+        } catch (CorruptionException e) {
+            return false;
+        }
+    }
+
     /// A failure counts only without direct I/O, which some file systems lack, or if it proves
     /// corruption. A file that is no longer there was compacted.
     private static void verify(Path file, boolean direct) {
@@ -71,8 +80,8 @@ final class RocksScrub implements StoreScrub {
         }
     }
 
-    private static boolean isCorruption(RocksDBException e) {
-        return CorruptSstRecovery.isCorruption(e) || e.toString().contains("Input/output error");
+    static boolean isCorruption(RocksDBException e) {
+        return CorruptSstLog.isCorruption(e) || e.toString().contains("Input/output error");
     }
 
     private static RuntimeException failure(RocksDBException e) {

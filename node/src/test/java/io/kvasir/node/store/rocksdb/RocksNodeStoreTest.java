@@ -32,12 +32,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.RocksDBException;
 
 class RocksNodeStoreTest {
     private static final PartitionId ONE = new PartitionId(1);
     private static final PartitionId TWO = new PartitionId(2);
-    private static final PartitionId HALF_OF_TWO = new PartitionId(3);
 
     @TempDir Path directory;
 
@@ -155,28 +153,6 @@ class RocksNodeStoreTest {
         }
     }
 
-    @Test
-    void unreadableSstFileDropsOnlyItsPartition() throws Exception {
-        Path corrupt;
-        try (RocksNodeStore store = open()) {
-            filled(store, ONE);
-            Set<Path> before = tables();
-            filled(store, TWO);
-            corrupt = tables().stream().filter(each -> !before.contains(each)).findFirst().get();
-        }
-        flipNearEnd(corrupt);
-        for (int start = 0; start < 2; start++) {
-            try (RocksNodeStore store = open()) {
-                assertThat(store.partitions()).containsExactly(ONE);
-                assertThat(text(store.open(ONE), "a")).isEqualTo("1");
-            }
-        }
-        try (RocksNodeStore store = open()) {
-            filled(store, TWO);
-            assertThat(text(store.open(TWO), "a")).isEqualTo("1");
-        }
-    }
-
     /// Each block of an SST file is longer than the step.
     @Test
     void opensWhicheverBlockOfAnSstFileIsCorrupt() throws Exception {
@@ -203,62 +179,6 @@ class RocksNodeStoreTest {
                     store.drop(TWO);
                 }
             }
-        }
-    }
-
-    /// Otherwise the database would become read-only again after every restart.
-    @Test
-    void corruptionFoundByCompactionDropsPartitionAtNextStart() throws Exception {
-        try (RocksNodeStore store = open()) {
-            filled(store, ONE);
-            Set<Path> before = tables();
-            RocksPartitionStore two = (RocksPartitionStore) store.create(TWO);
-            two.write(List.of(put("a", "1"), put("z", "1")));
-            two.flush().get(60, TimeUnit.SECONDS);
-            Path corrupt = tables().stream().filter(t -> !before.contains(t)).findFirst().get();
-            byte[] content = Files.readAllBytes(corrupt);
-            content[10] ^= 1;
-            Files.write(corrupt, content);
-            two.write(List.of(put("b", "2"), put("z", "2")));
-            two.flush().get(60, TimeUnit.SECONDS);
-            assertThatThrownBy(() -> store.rocks().compactRange(two.current().handle()))
-                    .isInstanceOf(RocksDBException.class);
-            assertThatThrownBy(() -> store.open(ONE).write(List.of(put("b", "late"))))
-                    .isInstanceOf(CorruptionException.class);
-        }
-        for (int start = 0; start < 2; start++) {
-            try (RocksNodeStore store = open()) {
-                assertThat(store.partitions()).containsExactly(ONE);
-                store.open(ONE).write(List.of(put("b", "goes on")));
-                assertThat(text(store.open(ONE), "a")).isEqualTo("1");
-            }
-        }
-    }
-
-    /// Both halves of a split initially share their files. Dropping only the half in which the
-    /// corruption showed would make the node fail again at the next start.
-    @Test
-    void corruptSharedFileDropsBothHalvesOfSplit() throws Exception {
-        try (RocksNodeStore store = open()) {
-            filled(store, ONE);
-            Set<Path> before = tables();
-            PartitionStore two = store.create(TWO);
-            two.write(List.of(put("a", "1"), put("z", "1")));
-            two.flush().get(60, TimeUnit.SECONDS);
-            Path shared = tables().stream().filter(t -> !before.contains(t)).findFirst().get();
-            RocksPartitionStore half = (RocksPartitionStore) store.copy(TWO, HALF_OF_TWO);
-            byte[] content = Files.readAllBytes(shared);
-            content[10] ^= 1;
-            Files.write(shared, content);
-            half.write(List.of(put("b", "2"), put("z", "2")));
-            half.flush().get(60, TimeUnit.SECONDS);
-            assertThatThrownBy(() -> store.rocks().compactRange(half.current().handle()))
-                    .isInstanceOf(RocksDBException.class);
-            assertThatThrownBy(() -> store.open(ONE).write(List.of(put("b", "late"))))
-                    .isInstanceOf(CorruptionException.class);
-        }
-        try (RocksNodeStore store = open()) {
-            assertThat(store.partitions()).containsExactly(ONE);
         }
     }
 
@@ -333,13 +253,6 @@ class RocksNodeStoreTest {
                 original.verifyFiles(KeyRange.ALL, () -> true);
             }
         }
-    }
-
-    /// The last block before the footer locates all other blocks.
-    private static void flipNearEnd(Path table) throws IOException {
-        byte[] content = Files.readAllBytes(table);
-        content[content.length - 80] ^= 1;
-        Files.write(table, content);
     }
 
     @Test
