@@ -5,11 +5,14 @@ import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.v1.DamagedRange;
 import io.kvasir.proto.v1.PartitionRecovery;
 import io.kvasir.proto.v1.RecoverPartitionsRequest;
 import io.kvasir.proto.v1.RecoverPartitionsResponse;
+import io.kvasir.proto.v1.Salvage;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +27,13 @@ import picocli.CommandLine.Parameters;
         name = "recover",
         description = {
             "Continue partitions that have lost their quorum for good from their best replicas.",
+            "Damaged replicas are salvaged.",
             "Acknowledged writes may be lost. See docs/DISASTER-RECOVERY.md."
         },
         mixinStandardHelpOptions = true)
 public final class RecoverPartitionCommand implements Callable<Integer> {
+    private static final Duration POLL = Duration.ofSeconds(1);
+
     private final Screen screen;
 
     @Mixin private Connection connection;
@@ -54,18 +60,13 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         if (all != partitions.isEmpty()) {
             throw new InvalidArgumentException("pass either partition IDs or --all");
         }
         List<Long> ids = partitions.stream().map(PartitionCommand::id).toList();
         try (KvasirClient client = connection.open()) {
-            RecoverPartitionsResponse plan =
-                    client.admin()
-                            .recoverPartitions(
-                                    RecoverPartitionsRequest.newBuilder()
-                                            .addAllPartitions(ids)
-                                            .build());
+            RecoverPartitionsResponse plan = plan(client, ids);
             List<PartitionRecovery> lost = plan.getPartitionsList();
             if (output.isJson()) {
                 screen.out().println(MessageJson.of(plan));
@@ -82,7 +83,8 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
             if (!accepted || (empties && !allowEmpty)) {
                 screen.err()
                         .println(
-                                "nothing was changed. Starting the lost nodes loses no data. If they are gone for good, pass --accept-data-loss"
+                                "nothing was changed. "
+                                        + advice(lost)
                                         + (empties ? " --allow-empty" : ""));
                 return accepted ? 1 : 0;
             }
@@ -95,6 +97,50 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
         }
         screen.err().println("replaced under new IDs; next: kvasir cluster health");
         return 0;
+    }
+
+    private RecoverPartitionsResponse plan(KvasirClient client, List<Long> ids)
+            throws InterruptedException {
+        var request = RecoverPartitionsRequest.newBuilder().addAllPartitions(ids).build();
+        for (boolean first = true; ; first = false) {
+            RecoverPartitionsResponse plan = client.admin().recoverPartitions(request);
+            if (plan.getPartitionsList().stream().noneMatch(PartitionRecovery::getSurveying)) {
+                return plan;
+            }
+            if (first) {
+                screen.err()
+                        .println(
+                                "waiting while nodes read their damaged replicas; their logs show any failure");
+            }
+            Thread.sleep(POLL);
+        }
+    }
+
+    private static String advice(List<PartitionRecovery> lost) {
+        return (lost.stream().anyMatch(PartitionRecovery::hasSalvage)
+                        ? "Start any stopped node first. To continue with what is readable"
+                        : "Starting the lost nodes loses no data. If they are gone for good")
+                + ", pass --accept-data-loss";
+    }
+
+    private void print(Salvage salvage) {
+        PrintStream out = screen.out();
+        out.println(
+                salvage.getStoreLost()
+                        ? "  it is damaged: ALL items are lost, except those in its log"
+                        : "  it is damaged: about %d records and %d log entries are unreadable, and the rest is salvaged"
+                                .formatted(
+                                        salvage.getUnreadableRecords(),
+                                        salvage.getUnreadableLogEntries()));
+        for (DamagedRange range : salvage.getRangesList()) {
+            out.printf(
+                    "  lost or stale: items in [%s, %s) of %s%n",
+                    range.getStart().isEmpty() ? "start" : range.getStart(),
+                    range.getEnd().isEmpty() ? "end" : range.getEnd(),
+                    range.getTablesCount() == 0
+                            ? "no table"
+                            : String.join(", ", range.getTablesList()));
+        }
     }
 
     private void print(PartitionRecovery lost) {
@@ -114,13 +160,17 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
             return;
         }
         out.println("  best replica: " + lost.getSurvivor());
+        if (lost.hasSalvage()) {
+            print(lost.getSalvage());
+        }
         out.println(
                 "  may be lost: writes"
                         + (lost.getCompleteUntilMs() == 0
                                 ? ""
                                 : " since " + Instant.ofEpochMilli(lost.getCompleteUntilMs()))
-                        + " that did not reach it, including parts of transactions"
-                        + (lost.getPartial()
+                        + (lost.hasSalvage() ? " that its log lacks" : " that did not reach it")
+                        + ", including parts of transactions"
+                        + (lost.getPartial() && !lost.getSalvage().getStoreLost()
                                 ? ", and ALL items of a neighbour that was merged in"
                                 : ""));
     }

@@ -14,13 +14,18 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
+import io.kvasir.proto.internal.v1.ReplicaDamage;
 import io.kvasir.proto.v1.PartitionRecovery;
+import io.kvasir.proto.v1.Salvage;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /// The planner for partitions that have lost their quorum. Each is replaced by a partition with a
 /// new id, so that old replicas that return are members of another Raft group, which no map names.
@@ -30,6 +35,9 @@ public final class QuorumRecovery {
             Comparator.comparingLong((Survivor each) -> each.detail().getLastTerm())
                     .thenComparingLong(each -> each.detail().getLastIndex())
                     .thenComparing(Survivor::replica);
+
+    /// A less damaged replica is preferred unless it lacks more entries than a follower under load.
+    private static final long LAG_ENTRIES_MAX = 256;
 
     private final ClusterSnapshot snapshot;
     private final SortedMap<PartitionId, List<Survivor>> survivors;
@@ -41,6 +49,11 @@ public final class QuorumRecovery {
     public QuorumRecovery(ClusterSnapshot snapshot, List<HeartbeatRequest> heartbeats) {
         this.snapshot = snapshot;
         this.survivors = Survivor.byPartition(heartbeats);
+        Survivor.damaged(heartbeats)
+                .forEach(each ->
+                        survivors
+                                .computeIfAbsent(each.partition(), _ -> new ArrayList<>())
+                                .add(each));
     }
 
     /// The splits and merges that have committed, but that no leader is left to report. They must
@@ -52,7 +65,7 @@ public final class QuorumRecovery {
             after(split.parent(), split.epoch())
                     .map(Survivor::range)
                     .or(() ->
-                            of(split.child()).stream()
+                            withRange(split.child())
                                     .findFirst()
                                     .map(child -> new KeyRange(start, child.range().start())))
                     .ifPresent(left ->
@@ -77,7 +90,11 @@ public final class QuorumRecovery {
     }
 
     private Optional<Survivor> after(PartitionId partition, Epoch epoch) {
-        return of(partition).stream().filter(each -> each.epoch().compareTo(epoch) > 0).findFirst();
+        return withRange(partition).filter(each -> each.epoch().compareTo(epoch) > 0).findFirst();
+    }
+
+    private Stream<Survivor> withRange(PartitionId partition) {
+        return of(partition).stream().filter(each -> each.report().hasRange());
     }
 
     private List<Survivor> of(PartitionId partition) {
@@ -86,7 +103,7 @@ public final class QuorumRecovery {
 
     /// The reason why a partition must not be replaced; empty if it has lost its quorum.
     public Optional<String> obstacle(PartitionEntry entry) {
-        if (of(entry.id()).stream().anyMatch(each -> each.leads() || !each.report().hasDetail())) {
+        if (of(entry.id()).stream().anyMatch(each -> !each.isDamaged() && isServed(each))) {
             return Optional.of(entry.id() + " has a leader");
         }
         return 2 * lost(entry).size() < members(entry).size()
@@ -95,8 +112,28 @@ public final class QuorumRecovery {
                 : Optional.empty();
     }
 
+    /// A damaged leader can hand over only to a follower that has caught up, and sends no snapshot.
+    private boolean isServed(Survivor sound) {
+        boolean stranded =
+                of(sound.partition()).stream()
+                        .filter(Survivor::isDamaged)
+                        .flatMap(each ->
+                                snapshot
+                                        .observed()
+                                        .replica(each.replica().node(), each.partition())
+                                        .stream())
+                        .anyMatch(leader ->
+                                !leader.members().isEmpty()
+                                        && !leader.caughtUp().contains(sound.replica()));
+        return sound.leads() || (!sound.report().hasDetail() && !stranded);
+    }
+
     private List<ReplicaId> members(PartitionEntry entry) {
-        return of(entry.id()).stream().max(BY_LOG).map(Survivor::members).orElse(entry.replicas());
+        return of(entry.id()).stream()
+                .filter(each -> !each.members().isEmpty())
+                .max(BY_LOG)
+                .map(Survivor::members)
+                .orElse(entry.replicas());
     }
 
     private List<ReplicaId> lost(PartitionEntry entry) {
@@ -105,8 +142,23 @@ public final class QuorumRecovery {
                         snapshot.health(each.node()) == NodeHealth.DEAD
                                 || snapshot.isLost(each)
                                 || snapshot.isCorrupt(entry.id(), each)
-                                || isEmpty(entry, each))
+                                || isDamaged(entry, each)
+                                || isEmpty(entry, each)
+                                || awaitsDamagedParent(entry, each))
                 .toList();
+    }
+
+    private boolean isDamaged(PartitionEntry entry, ReplicaId member) {
+        return of(entry.id()).stream()
+                .anyMatch(each -> each.isDamaged() && each.replica().equals(member));
+    }
+
+    private boolean awaitsDamagedParent(PartitionEntry entry, ReplicaId member) {
+        return !entry.isReplacing()
+                && snapshot.observed().replica(member.node(), entry.id()).isEmpty()
+                && entry.origin()
+                        .filter(origin -> snapshot.isCorrupt(origin.parent(), member))
+                        .isPresent();
     }
 
     /// A member that still waits for its snapshot cannot help to elect a leader.
@@ -123,17 +175,25 @@ public final class QuorumRecovery {
         if (obstacle.isPresent()) {
             throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, obstacle.get());
         }
-        Optional<Survivor> best = of(entry.id()).stream().max(BY_LOG).or(() -> ofParent(entry));
+        List<Survivor> candidates = of(entry.id()).isEmpty() ? ofParent(entry) : of(entry.id());
+        Optional<Survivor> best = best(candidates);
         PartitionRecovery.Builder description =
                 PartitionRecovery.newBuilder()
                         .setPartition(entry.id().value())
+                        .setSurveying(candidates.stream().anyMatch(Survivor::isSurveying))
                         .addAllTables(snapshot.state().tablesIn(entry.range()));
         lost(entry).forEach(each -> description.addLostNodes(each.node().value()));
         best.ifPresent(each ->
                 description
                         .setSurvivor(each.replica().node().value())
                         .setCompleteUntilMs(each.detail().getVersionMs())
-                        .setPartial(!each.range().contains(entry.range())));
+                        .setPartial(
+                                each.report().getDamage().getStoreLost()
+                                        || !(each.range().contains(entry.range())
+                                                || each.detail().getSplitting())));
+        best.filter(Survivor::isDamaged)
+                .ifPresent(
+                        each -> description.setSalvage(salvage(entry, each.report().getDamage())));
         PartitionOrigin source =
                 best.map(each -> new PartitionOrigin(each.partition(), each.epoch()))
                         .orElse(new PartitionOrigin(entry.id(), new Epoch(0)));
@@ -147,13 +207,46 @@ public final class QuorumRecovery {
                         snapshot.now()));
     }
 
+    /// A damaged replica that has lost its position and its log counts as far behind.
+    private static Optional<Survivor> best(List<Survivor> candidates) {
+        long newest =
+                candidates.stream()
+                        .filter(each -> !each.report().getDamage().getStoreLost())
+                        .max(BY_LOG)
+                        .map(Survivor::lastIndex)
+                        .orElse(0L);
+        return candidates.stream()
+                .filter(each -> each.lastIndex() + LAG_ENTRIES_MAX >= newest)
+                .min(Comparator.comparingLong(Survivor::harm).thenComparing(BY_LOG.reversed()));
+    }
+
+    private Salvage salvage(PartitionEntry entry, ReplicaDamage damage) {
+        Salvage.Builder salvage =
+                Salvage.newBuilder()
+                        .setStoreLost(damage.getStoreLost())
+                        .setUnreadableRecords(damage.getStoreLost() ? 0 : damage.getRecords())
+                        .setUnreadableLogEntries(damage.getLogEntries());
+        for (var wire : damage.getRangesList()) {
+            KeyRange owned = ClusterCodec.fromWire(wire).intersection(entry.range());
+            if (owned != null) {
+                salvage.addRangesBuilder()
+                        .setStart(HexFormat.of().formatHex(wire.getStart().toByteArray()))
+                        .setEnd(HexFormat.of().formatHex(wire.getEnd().toByteArray()))
+                        .addAllTables(snapshot.state().tablesIn(owned));
+            }
+        }
+        return salvage.build();
+    }
+
     /// A replica that has yet to apply the split, or the source of a replacement that never
     /// started.
-    private Optional<Survivor> ofParent(PartitionEntry entry) {
+    private List<Survivor> ofParent(PartitionEntry entry) {
         return entry.origin().stream()
                 .flatMap(origin -> of(origin.parent()).stream())
-                .filter(each -> each.range().overlaps(entry.range()))
-                .max(BY_LOG);
+                .filter(each ->
+                        each.range().overlaps(entry.range())
+                                || (each.isDamaged() && each.detail().getSplitting()))
+                .toList();
     }
 
     private ReplicaId emptiestNode() {
@@ -164,6 +257,13 @@ public final class QuorumRecovery {
                         new RequestFailedException(
                                 ErrorCode.PRECONDITION_FAILED,
                                 "no running node can take a replica"));
+    }
+
+    /// Whether a damaged replica that the map lacks is needless. A recovered map may lack it only
+    /// because its keys were unknown.
+    public static boolean servesAllKeys(ClusterSnapshot snapshot) {
+        return snapshot.state().partitions().keySet().stream()
+                .allMatch(each -> snapshot.group(each).isPresent());
     }
 
     /// Whether nodes must keep the replicas of a retired partition, because another may yet be

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A running replica that holds data, as its node reported it.
+/// A replica that holds data, as its node reported it.
 record Survivor(ReplicaId replica, ReplicaReport report) {
 
     static SortedMap<PartitionId, List<Survivor>> byPartition(List<HeartbeatRequest> heartbeats) {
@@ -37,6 +37,38 @@ record Survivor(ReplicaId replica, ReplicaReport report) {
             }
         }
         return found;
+    }
+
+    /// The damaged replicas, except those that are known to hold nothing.
+    static List<Survivor> damaged(List<HeartbeatRequest> heartbeats) {
+        List<Survivor> found = new ArrayList<>();
+        for (HeartbeatRequest heartbeat : heartbeats) {
+            Node node = ClusterCodec.fromWire(heartbeat.getNode());
+            heartbeat.getDamagedList().stream()
+                    .map(report -> new Survivor(new ReplicaId(node.id(), node.storageId()), report))
+                    .filter(each -> each.isSurveying() || each.lastIndex() > 0)
+                    .forEach(found::add);
+        }
+        return found;
+    }
+
+    boolean isDamaged() {
+        return report.hasDamage();
+    }
+
+    boolean isSurveying() {
+        return isDamaged() && !report.getDamage().getSurveyed();
+    }
+
+    /// The extent of the damage; 0 only for a sound replica.
+    long harm() {
+        return isDamaged()
+                ? 1 + report.getDamage().getRecords() + report.getDamage().getLogEntries()
+                : 0;
+    }
+
+    long lastIndex() {
+        return Math.max(detail().getLastIndex(), report.getAppliedIndex());
     }
 
     /// The replica with the newest committed state.

@@ -178,7 +178,9 @@ final class NodeReports {
                 if (!QuorumRecovery.isSource(snapshot, replica.partition())) {
                     wire.addRetiredPartitions(replica.partition().value());
                 }
-            } else if (snapshot.state().isGone(replica.partition())) {
+            } else if (snapshot.state().isGone(replica.partition())
+                    && (replica.role() != ReplicaStatus.Role.STOPPED
+                            || QuorumRecovery.servesAllKeys(snapshot))) {
                 wire.addGonePartitions(replica.partition().value());
             }
         }

@@ -122,7 +122,15 @@ final class RecoveryCalls {
             ClusterSnapshot snapshot, QuorumRecovery planner, PartitionRecovery confirmed) {
         PartitionEntry entry = OperatorCalls.entry(snapshot, confirmed.getPartition());
         QuorumRecovery.Proposal proposal = planner.propose(entry);
-        if (!proposal.description().getSurvivor().equals(confirmed.getSurvivor())) {
+        if (proposal.description().getSurveying()) {
+            throw new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "a damaged replica of "
+                            + entry.id()
+                            + " is still being read; review the recovery again");
+        }
+        if (!proposal.description().getSurvivor().equals(confirmed.getSurvivor())
+                || !proposal.description().getSalvage().equals(confirmed.getSalvage())) {
             throw new RequestFailedException(
                     ErrorCode.PRECONDITION_FAILED,
                     "the best replica of "

@@ -62,6 +62,7 @@ public final class ClusterHealth {
                                     + " nodes for a new cluster, or run `kvasir cluster recover` if the control plane has lost its state"));
         } else {
             health.checkPartitions();
+            DamagedPartitions.problem(snapshot).ifPresent(health.problems::add);
         }
         health.checkRegions();
         health.checkStreams();

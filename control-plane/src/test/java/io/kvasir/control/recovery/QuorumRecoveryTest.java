@@ -18,9 +18,11 @@ import io.kvasir.control.state.Evaluator;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.Reply;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.MergeOrder;
 import io.kvasir.proto.internal.v1.ReplicaReport;
+import io.kvasir.proto.internal.v1.ReplicaRole;
 import io.kvasir.proto.internal.v1.SplitOrder;
 import io.kvasir.proto.v1.PartitionRecovery;
 import io.kvasir.proto.v1.RecoverClusterRequest;
@@ -108,6 +110,43 @@ class QuorumRecoveryTest {
         assertThat(replace(P1, heartbeat(0, List.of(replica(1, 1, 0, 9)))).getPartial()).isTrue();
         assertThat(replace(state.partitions().firstKey(), heartbeat(1, List.of())).getSurvivor())
                 .isEmpty();
+    }
+
+    @Test
+    void salvagesTheLeastDamagedReplicaThatIsNotFarBehind() {
+        PartitionRecovery result =
+                replace(P1, damaged(0, 5000, 90), damaged(1, 4999, 8), damaged(2, 100, 0));
+        assertThat(result.getSurvivor()).isEqualTo("n1");
+        assertThat(result.getSalvage().getRanges(0).getStart()).isEqualTo("04");
+        assertThat(result.getPartial()).isFalse();
+        assertThat(result.getSurveying()).isFalse();
+    }
+
+    @Test
+    void prefersASoundReplicaToADamagedOne() {
+        PartitionRecovery result =
+                replace(P1, heartbeat(0, oneOfFour(1, 4999)), damaged(1, 5000, 8));
+        assertThat(result.getSurvivor()).isEqualTo("n0");
+        assertThat(result.hasSalvage()).isFalse();
+    }
+
+    @Test
+    void waitsForTheSurveyOfEveryDamagedReplica() {
+        HeartbeatRequest.Builder reading = damaged(1, 0, 0).toBuilder();
+        reading.getDamagedBuilder(0).getDamageBuilder().clear();
+        assertThat(replace(P1, damaged(0, 5000, 8), reading.build()).getSurveying()).isTrue();
+    }
+
+    private static HeartbeatRequest damaged(int node, long lastIndex, long records) {
+        ReplicaReport.Builder stopped =
+                ReplicaReport.newBuilder().setPartition(1).setRole(ReplicaRole.STOPPED);
+        ReplicaReport.Builder remains = ReplicaReport.newBuilder().setPartition(1).setEpoch(1);
+        remains.getDetailBuilder().setLastTerm(1).setLastIndex(lastIndex);
+        remains.getDamageBuilder()
+                .setSurveyed(true)
+                .setRecords(records)
+                .addRanges(ClusterCodec.toWire(range(4, 5)));
+        return heartbeat(node, List.of(stopped)).toBuilder().addDamaged(remains).build();
     }
 
     private static List<ReplicaReport.Builder> oneOfFour(long term, long index) {

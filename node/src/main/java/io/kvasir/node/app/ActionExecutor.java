@@ -27,7 +27,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,17 +128,19 @@ public final class ActionExecutor {
         splitter.forgetOthers(desired.sequencedValues());
     }
 
-    /// Removes replicas that failed to open and are no longer assigned: their group has replaced
-    /// them.
+    /// Removes the replicas that failed to open, once the control plane confirms a replacement. One
+    /// that is merely unassigned may be the last copy.
     private void removeStopped(SequencedMap<PartitionId, Desired> desired) {
-        for (PartitionId removed :
-                replicas.removeStopped(partition -> isWanted(desired.get(partition)))) {
-            LOG.info("partition {} was damaged here and is replaced", removed);
+        for (PartitionId partition : replicas.stopped()) {
+            Desired wanted = desired.get(partition);
+            if (wanted == null
+                    ? assignments.retired().contains(partition)
+                            || assignments.gone().contains(partition)
+                    : wanted.released()) {
+                replicas.remove(partition);
+                LOG.info("partition {} was damaged here and is replaced", partition);
+            }
         }
-    }
-
-    private static boolean isWanted(@Nullable Desired desired) {
-        return desired != null && !desired.released();
     }
 
     /// Actions that this round skips are planned again by the next.

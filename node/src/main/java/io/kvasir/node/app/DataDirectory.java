@@ -136,7 +136,7 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
                     "the data directory "
                             + root
                             + " has lost its store or Raft logs, so the node must not vote: "
-                            + "empty the whole directory to rebuild the node from its peers");
+                            + "empty the whole directory to rebuild the node from its peers, or, if it may hold a last copy, see docs/DISASTER-RECOVERY.md#damaged-replicas");
         }
         return identity;
     }

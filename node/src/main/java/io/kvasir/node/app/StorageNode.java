@@ -20,6 +20,7 @@ import io.kvasir.node.replica.MergeSteps;
 import io.kvasir.node.replica.MergeWork;
 import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Salvager;
 import io.kvasir.node.replica.SplitSteps;
 import io.kvasir.node.scrub.Scrubber;
 import io.kvasir.node.service.DiskReads;
@@ -42,6 +43,7 @@ import io.kvasir.replication.log.BatchingExecutor;
 import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
+import io.kvasir.replication.ratis.storage.SegmentSalvage;
 import io.kvasir.replication.ratis.transport.PeerTls;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.diagnostics.InspectionService;
@@ -99,6 +101,7 @@ public final class StorageNode implements AutoCloseable {
     /// Change logs may use a tenth of the disk.
     private static final int CHANGE_LOG_PART = 10;
 
+    private static final Duration DAMAGE_SWEEPS = Duration.ofSeconds(1);
     private static final Duration LOAD_SAMPLES = Duration.ofSeconds(1);
 
     private final NodeConfig config;
@@ -116,6 +119,7 @@ public final class StorageNode implements AutoCloseable {
     private final DiskSpace disk;
     private final DiskMonitor diskMonitor;
     private final Replicas replicas;
+    private final Salvager salvager;
     private final GrpcLeaderReadIndex leaders;
     private final IndexFeeder indexes;
     private final OnDemandLoop indexSweeps;
@@ -226,6 +230,7 @@ public final class StorageNode implements AutoCloseable {
             capacity = new CapacityMeters(registry, System::nanoTime, heartbeats::reportSoon);
             executor = executor(hooks);
             guardDisk(rocks);
+            salvager = new Salvager(replicas, rocks::salvage, new SegmentSalvage(directory.raft()));
             replicas.openStored();
             transfers = parts.add(transfers(hooks));
             rpc = rpc(directory, network, lookups);
@@ -288,6 +293,7 @@ public final class StorageNode implements AutoCloseable {
                             .setDiskFreeBytes(disk.freeBytes())
                             .setDiskLoad(diskLoad.recent().orElse(0))
                             .setDelays(delays())
+                            .addAllDamaged(salvager.reports())
                             .addAllSlowRequests(slowRequests.recent());
                     Utilization.CPU.recent().ifPresent(report::setCpuLoad);
                 });
@@ -539,6 +545,8 @@ public final class StorageNode implements AutoCloseable {
         threads.every(samples, LOAD_SAMPLES, () -> replicas.sampleLoad(System.nanoTime()));
         threads.every(samples, TTL_SWEEPS, replicas::sweepExpired);
         threads.every(threads.loop("count-"), COUNT_SWEEPS, replicas::sweepCounts);
+        threads.every(samples, DAMAGE_SWEEPS, replicas::quarantineDamaged);
+        threads.every(threads.loop("salvage-"), DAMAGE_SWEEPS, salvager::sweep);
         // Closed before the loops, which would wait for a slow scan.
         parts.add(replicas.pacer());
     }

@@ -8,7 +8,6 @@ import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.TableRules;
-import io.kvasir.node.partition.Transition;
 import io.kvasir.node.partition.bulk.LogTrims;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.maintenance.Maintenance;
@@ -23,6 +22,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The first state of a partition that replaces one without a quorum. It is seeded like the child
@@ -40,8 +40,21 @@ public record RecoverySeed(
             NodeStore stores, Function<PartitionId, @Nullable Replica> replicas, long nowMs)
             throws IOException {
         stores.drop(partition.id());
-        PartitionStore store =
-                survivor.isPresent() ? copy(stores, replicas.apply(survivor.get())) : empty(stores);
+        return seed(
+                survivor.isPresent() ? copy(stores, replicas.apply(survivor.get())) : empty(stores),
+                nowMs);
+    }
+
+    /// Like [#write], from a damaged survivor. Takes as long as a snapshot.
+    PartitionStore salvage(NodeStore stores, DamagedReplica source, LongSupplier nowMs)
+            throws IOException {
+        stores.drop(partition.id());
+        PartitionStore store = stores.create(partition.id());
+        source.salvage(store, partition.range());
+        return seed(store, nowMs.getAsLong());
+    }
+
+    private PartitionStore seed(PartitionStore store, long nowMs) {
         PartitionState old = state(store);
         KeyRange range = partition.range();
         long version = Math.max(old.hybridTime(), HybridTime.ofMillis(nowMs));
@@ -77,20 +90,11 @@ public record RecoverySeed(
             throw new IOException("the surviving replica is not running");
         }
         PartitionStore store = stores.copy(source.partition(), partition.id());
-        PartitionState[] state = {state(store)};
+        LogReplay replay = new LogReplay(store);
         source.log()
                 .readAfter(
-                        state[0].applied().index(),
-                        (position, entry) -> {
-                            Transition next =
-                                    Transition.apply(
-                                            state[0],
-                                            position,
-                                            entry,
-                                            range -> Splits.locksWithin(store, range));
-                            store.write(next.mutations());
-                            state[0] = next.state();
-                        });
+                        replay.state().applied().index(),
+                        (position, entry) -> replay.accept(position, entry, false));
         return store;
     }
 

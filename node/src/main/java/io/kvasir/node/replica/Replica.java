@@ -30,6 +30,7 @@ import io.kvasir.runtime.time.Timers;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -278,11 +279,16 @@ public final class Replica implements LedPartition {
         PartitionState state = machine.state();
         Counted last = counted;
         if (last == null || last.index() != state.applied().index()) {
-            last =
-                    new Counted(
-                            state.applied().index(),
-                            Counts.sum(CountSweeps.records(machine.store(), state.range())));
-            counted = last;
+            try {
+                last =
+                        new Counted(
+                                state.applied().index(),
+                                Counts.sum(CountSweeps.records(machine.store(), state.range())));
+                counted = last;
+            } catch (CorruptionException e) {
+                quarantine(e);
+                return new TreeMap<>();
+            }
         }
         return last.tables();
     }

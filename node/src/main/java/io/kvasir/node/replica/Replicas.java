@@ -27,7 +27,6 @@ import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationServer;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -81,6 +80,7 @@ public final class Replicas {
     private final CountSweeps countSweeps;
     private final ConditionWaiters childAwaited = new ConditionWaiters();
     private volatile Consumer<Replica> indexChangeListener = _ -> {};
+    private volatile BiConsumer<RecoverySeed, List<Member>> salvager = (_, _) -> {};
     private volatile DiskAdmission disk = DiskAdmission.NONE;
     private volatile BiConsumer<Replica, Bytes> scrubListener = (_, _) -> {};
 
@@ -144,19 +144,25 @@ public final class Replicas {
         scrubListener = listener;
     }
 
-    /// Opens the replicas on disk. A store is created before its log and dropped after it, so a
-    /// store without a log is a leftover. A log without a store, or a log that vanished without
-    /// being removed, is data loss, and what remains is left untouched. Splits interrupted by a
-    /// crash are finished before this returns.
+    void salvageBy(BiConsumer<RecoverySeed, List<Member>> worker) {
+        salvager = worker;
+    }
+
+    /// Opens the replicas on disk. What remains of one that has lost its log or its store is left
+    /// untouched. Splits interrupted by a crash are finished before this returns.
     public synchronized void openStored() {
         TreeSet<PartitionId> logs = new TreeSet<>();
         for (GroupId group : server.stored()) {
             logs.add(new PartitionId(group.value()));
         }
         for (PartitionId partition : stores.partitions()) {
-            if (!logs.remove(partition)) {
+            boolean hasLog = logs.remove(partition);
+            if (!hasLog && isLeftover(partition)) {
                 LOG.info("partition {} has no log here: its store is dropped", partition);
                 stores.drop(partition);
+            } else if (!hasLog) {
+                LOG.warn("partition {} has no log here: its store is kept", partition);
+                stopped.add(partition);
             } else if (!open(partition)) {
                 stopped.add(partition);
             }
@@ -167,6 +173,21 @@ public final class Replicas {
         }
         for (Replica replica : List.copyOf(running.values())) {
             splitWork.finish(replica);
+        }
+        quarantineDamaged();
+    }
+
+    /// A store is created before its log and dropped after it. Whether a seeded one is left over
+    /// shows only when its split or recovery is repeated.
+    private boolean isLeftover(PartitionId partition) {
+        try {
+            PartitionState state =
+                    server.wasRemoved(group(partition))
+                            ? null
+                            : PartitionStateMachine.load(stores.open(partition));
+            return state == null || !state.partition().equals(partition) || state.hybridTime() == 0;
+        } catch (CorruptionException e) {
+            return false;
         }
     }
 
@@ -185,6 +206,9 @@ public final class Replicas {
                 server.remove(group(partition));
                 stores.drop(partition);
                 return true;
+            }
+            if (stores.isDamaged(partition)) {
+                DamagedReplica.requireAppliable(machine.store(), machine.state());
             }
             run(machine, server.open(group(partition), machine));
             return true;
@@ -239,11 +263,32 @@ public final class Replicas {
 
     /// Starts the only member of a partition that replaces one without a quorum. Idempotent.
     public synchronized void recover(RecoverySeed seed, List<Member> members) throws IOException {
-        PartitionId partition = seed.partition().id();
-        if (isHere(partition) || server.wasRemoved(group(partition))) {
+        if (hasStarted(seed)) {
             return;
         }
-        PartitionStore store = seed.write(stores, this::get, clock.wallMillis().getAsLong());
+        stopped.remove(seed.partition().id());
+        if (seed.survivor().filter(damaged()::contains).isPresent()) {
+            salvager.accept(seed, members);
+        } else {
+            startAlone(seed.write(stores, this::get, clock.wallMillis().getAsLong()), members);
+        }
+    }
+
+    /// Blocks for long, without holding up other replicas.
+    void salvage(RecoverySeed seed, List<Member> members, DamagedReplica source)
+            throws IOException {
+        if (!hasStarted(seed)) {
+            startAlone(seed.salvage(stores, source, clock.wallMillis()), members);
+        }
+    }
+
+    private boolean hasStarted(RecoverySeed seed) {
+        GroupId group = group(seed.partition().id());
+        return server.isStored(group) || server.wasRemoved(group);
+    }
+
+    private synchronized void startAlone(PartitionStore store, List<Member> members) {
+        PartitionId partition = store.partition();
         PartitionStateMachine machine =
                 Objects.requireNonNull(PartitionStateMachine.open(store, snapshots, faults));
         ReplicatedLog log = server.create(group(partition), members, machine);
@@ -303,7 +348,9 @@ public final class Replicas {
     }
 
     private boolean isHere(PartitionId partition) {
-        return running.containsKey(partition) || server.isStored(group(partition));
+        return running.containsKey(partition)
+                || stopped.contains(partition)
+                || server.isStored(group(partition));
     }
 
     private void run(PartitionStateMachine machine, ReplicatedLog log) {
@@ -320,6 +367,7 @@ public final class Replicas {
                                         sizes));
         replica.proposer().admitBy(disk);
         running.put(machine.partition(), replica);
+        stopped.remove(machine.partition());
         replica.onSplit(() -> onSplit(replica));
         replica.onIndexChange(() -> indexChangeListener.accept(replica));
         machine.onScrub(record -> scrubListener.accept(replica, record));
@@ -405,18 +453,20 @@ public final class Replicas {
         return Collections.unmodifiableSet(stopped);
     }
 
-    /// Removes the unassigned replicas that could not be opened.
-    ///
-    /// @return the removed partitions
-    public synchronized List<PartitionId> removeStopped(Predicate<PartitionId> isAssigned) {
-        List<PartitionId> removed = new ArrayList<>();
-        for (PartitionId partition : stopped) {
-            if (!isAssigned.test(partition)) {
-                remove(partition);
-                removed.add(partition);
-            }
-        }
-        return removed;
+    /// The partitions that are stopped or quarantined.
+    Set<PartitionId> damaged() {
+        Set<PartitionId> damaged = new TreeSet<>(stopped);
+        all().stream()
+                .filter(each -> each.quarantine().isPresent())
+                .forEach(each -> damaged.add(each.partition()));
+        return damaged;
+    }
+
+    /// Quarantines the replicas whose stores have found corruption by themselves. Does not block.
+    public void quarantineDamaged() {
+        sweep(
+                each -> stores.isDamaged(each.partition()),
+                each -> each.quarantine(new CorruptionException("its store has a corrupt file")));
     }
 
     /// Transactions of this partition that the last sweep found to be unfinished.

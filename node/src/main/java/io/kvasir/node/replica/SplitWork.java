@@ -76,7 +76,12 @@ final class SplitWork {
                 make(parent, split);
                 clear(parent, split);
             } catch (CorruptionException e) {
+                // The split stays pending, because the parent may have the last copy of the child's
+                // keys.
                 parent.quarantine(e);
+                if (!server.isStored(group(split.child()))) {
+                    stores.drop(split.child());
+                }
                 return;
             }
         }
@@ -103,21 +108,10 @@ final class SplitWork {
                     parent.partition());
             return;
         }
-        if (split.phase() != Phase.SEED || !isSeeded(parent, split)) {
+        if (split.phase() != Phase.SEED || !seed(parent, split)) {
             join(split);
         }
         steps.reached(Step.FOUNDED, parent.partition());
-    }
-
-    /// If the parent is corrupt, the child instead gets a snapshot from its seeded peers.
-    private boolean isSeeded(Replica parent, SplitManifest split) {
-        try {
-            return seed(parent, split);
-        } catch (CorruptionException e) {
-            parent.quarantine(e);
-            stores.drop(split.child());
-            return false;
-        }
     }
 
     /// @return false if a snapshot has replaced the parent's store meanwhile

@@ -25,6 +25,7 @@ import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.v1.Consistency;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,6 +89,26 @@ class SplitIT {
         end.set(true);
         load.join();
         requireWhole();
+    }
+
+    @Test
+    void corruptParentKeepsTheKeysOfItsChild() throws IOException {
+        HeldSplit held = new HeldSplit(SplitSteps.Step.APPLIED);
+        nodes.start("n1");
+        nodes.start("n2");
+        nodes.start("n3", StorageNode.Hooks.NONE.withSplitSteps(held));
+        begin();
+        held.hold();
+        nodes.split(PARENT, CHILD, cut(), "n1", "n2", "n3");
+        held.awaitReached();
+        nodes.replicaOf("n3", PARENT).store().flush().join();
+        nodes.corruptTables("n3");
+        held.release();
+        var parent = nodes.replicaOf("n3", PARENT);
+        await().atMost(TIMEOUT).until(() -> parent.quarantine().isPresent());
+        // Waits for the split's thread.
+        nodes.stop("n3");
+        assertThat(parent.state().pendingSplits()).hasSize(1);
     }
 
     @Test

@@ -293,7 +293,8 @@ final class TestNodes implements AutoCloseable {
             known.values().forEach(each -> response.addNodes(ClusterCodec.toWire(each)));
             gone.forEach(each -> response.addGonePartitions(each.value()));
             for (Assignment each : assignments) {
-                if (each.getPartition().getReplicasList().contains(node.self().toString())) {
+                if (each.getReleased()
+                        || each.getPartition().getReplicasList().contains(node.self().toString())) {
                     response.addAssignments(each);
                 }
             }

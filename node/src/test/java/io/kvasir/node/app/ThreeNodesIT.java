@@ -502,12 +502,16 @@ class ThreeNodesIT {
 
     /// Recreated as an initial member, such a replica could vote twice.
     @ParameterizedTest
-    @ValueSource(strings = {"raft/log", "store"})
-    void stopsInitialMemberThatLostLogOrStore(String part) throws IOException {
+    @ValueSource(strings = {"raft/log", "raft/log raft/group", "store"})
+    void stopsInitialMemberThatLostLogOrStore(String parts) throws IOException {
         nodes.write(PARTITION, put("a", "kept"));
+        nodes.awaitReplicaCaughtUp(PARTITION, "n3");
+        nodes.replicaOf("n3", PARTITION).store().flush().join();
         nodes.stop("n3");
-        nodes.lose("n3", part);
-        Files.createDirectories(directory.resolve("n3").resolve(part));
+        for (String part : List.of(parts.split(" "))) {
+            nodes.lose("n3", part);
+            Files.createDirectories(directory.resolve("n3").resolve(part));
+        }
         nodes.start("n3");
         nodes.bootstrap(PARTITION, "n1", "n2", "n3");
         nodes.write(PARTITION, put("b", "kept"));
@@ -516,6 +520,14 @@ class ThreeNodesIT {
         assertThat(corrupt.all()).isEmpty();
         nodes.report(
                 Set.of(), nodes.assignment(PARTITION, KeyRange.ALL, false, "n1", "n2").build());
+        await().atMost(TestNodes.TIMEOUT)
+                .until(() -> nodes.replicaOf("n1", PARTITION).status().members().size() == 2);
+        assertThat(corrupt.stopped()).as("unassigned, but not released").containsExactly(PARTITION);
+        nodes.report(
+                Set.of(),
+                nodes.assignment(PARTITION, KeyRange.ALL, false, "n1", "n2")
+                        .setReleased(true)
+                        .build());
         await().atMost(TestNodes.TIMEOUT).until(() -> corrupt.stopped().isEmpty());
         nodes.assign(PARTITION, "n1", "n2", "n3");
         nodes.awaitCaughtUp(PARTITION, "n3");

@@ -1,0 +1,120 @@
+package io.kvasir.node.replica;
+
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.pacing.BackgroundPacer;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.store.StoreClosedException;
+import io.kvasir.node.store.StoreSalvage;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.ReplicaReport;
+import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.LogSalvage;
+import io.kvasir.replication.Member;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node's background work on its damaged replicas. It surveys each, so that an operator can see
+/// what a recovery would lose, and salvages those that the operator has confirmed.
+public final class Salvager {
+    private static final Logger LOG = LoggerFactory.getLogger(Salvager.class);
+
+    /// After a failure, such as a lack of disk space.
+    private static final int PAUSED_SWEEPS = 30;
+
+    private final Replicas replicas;
+    private final BiFunction<PartitionId, BooleanSupplier, Optional<StoreSalvage>> stores;
+    private final LogSalvage logs;
+    private final Map<PartitionId, ReplicaReport> surveys = new ConcurrentHashMap<>();
+    private final Map<PartitionId, Order> orders = new ConcurrentSkipListMap<>();
+    private int paused;
+
+    private record Order(RecoverySeed seed, List<Member> members) {}
+
+    private interface Step {
+        void run(DamagedReplica source) throws IOException;
+    }
+
+    /// @param stores opens a store's salvage, which gives up when the supplier returns false
+    public Salvager(
+            Replicas replicas,
+            BiFunction<PartitionId, BooleanSupplier, Optional<StoreSalvage>> stores,
+            LogSalvage logs) {
+        this.replicas = replicas;
+        this.stores = stores;
+        this.logs = logs;
+        replicas.salvageBy(
+                (seed, members) -> orders.put(seed.partition().id(), new Order(seed, members)));
+    }
+
+    /// Blocks for as long as it takes to read the replicas; single-threaded.
+    public void sweep() {
+        if (paused > 0) {
+            paused--;
+            return;
+        }
+        orders.forEach((partition, order) -> {
+            run(
+                    order.seed().survivor().orElseThrow(),
+                    source -> replicas.salvage(order.seed(), order.members(), source));
+            orders.remove(partition);
+        });
+        for (PartitionId partition : replicas.damaged()) {
+            if (!surveys.containsKey(partition)) {
+                run(partition, source -> surveys.put(partition, source.survey()));
+            }
+        }
+    }
+
+    private void run(PartitionId partition, Step step) {
+        BackgroundPacer.Task task = replicas.pacer().begin(Priority.NORMAL);
+        try {
+            if (replicas.damaged().contains(partition)) {
+                step.run(new DamagedReplica(partition, stores.apply(partition, task::pause), logs));
+            }
+        } catch (StoreClosedException e) {
+            LOG.debug("partition {} was removed, or the node is stopping", partition);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("the damaged partition {} cannot be salvaged now", partition, e);
+            paused = PAUSED_SWEEPS;
+        }
+    }
+
+    /// The damaged replicas, for a heartbeat. Does not block.
+    public List<ReplicaReport> reports() {
+        Set<PartitionId> damaged = replicas.damaged();
+        surveys.keySet().retainAll(damaged);
+        return damaged.stream().map(this::report).toList();
+    }
+
+    private ReplicaReport report(PartitionId partition) {
+        ReplicaReport.Builder report =
+                surveys.getOrDefault(partition, ReplicaReport.getDefaultInstance()).toBuilder();
+        report.setPartition(partition.value()).setDamage(report.getDamage());
+        Replica running = replicas.get(partition);
+        if (running != null) {
+            // It has kept replicating since the survey.
+            PartitionState state = running.state();
+            LogPosition last = running.log().lastPosition();
+            report.setEpoch(state.epoch().value()).setRange(ClusterCodec.toWire(state.range()));
+            report.getDetailBuilder()
+                    .setLastTerm(last.term())
+                    .setLastIndex(last.index())
+                    .setSplitting(!state.pendingSplits().isEmpty());
+            running.status()
+                    .members()
+                    .forEach(each ->
+                            report.getDetailBuilder().addMembers(each.replica().toString()));
+        }
+        return report.build();
+    }
+}
