@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,16 +29,20 @@ import org.slf4j.LoggerFactory;
 /// or that replica may be catching up after its own restart.
 record GracefulStop(NodeId self, Replicas replicas, GrpcLeaderReadIndex peers) {
     private static final Logger LOG = LoggerFactory.getLogger(GracefulStop.class);
-    private static final Duration TRANSFERS_MAX = Duration.ofSeconds(3);
+
+    /// The wait for transfers ends after a period in which none has succeeded.
+    private static final Duration TRANSFER_PERIOD = Duration.ofSeconds(3);
+
+    /// Leaves time to close the node within the chart's grace period of a minute.
+    private static final int TRANSFER_PERIODS_MAX = 10;
+
     private static final Duration FOLLOWING_MAX = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(50);
 
     void await(CompletableFuture<?> transfers) {
         try {
-            try {
-                transfers.get(TRANSFERS_MAX.toNanos(), TimeUnit.NANOSECONDS);
-            } catch (ExecutionException | TimeoutException e) {
-                LOG.info("node {} is stopping while still a leader: {}", self, e.toString());
+            if (!awaitTransfers(transfers, this::led, TRANSFER_PERIOD)) {
+                LOG.info("node {} is stopping while still a leader of {} partitions", self, led());
             }
             long end = System.nanoTime() + FOLLOWING_MAX.toNanos();
             for (var needed = needed(replicas.all()); !needed.isEmpty(); needed = needed(needed)) {
@@ -52,6 +57,30 @@ record GracefulStop(NodeId self, Replicas replicas, GrpcLeaderReadIndex peers) {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// @param led the number of leaderships that are left
+    /// @return whether the transfers have ended
+    static boolean awaitTransfers(CompletableFuture<?> transfers, LongSupplier led, Duration period)
+            throws InterruptedException {
+        for (int i = 0; i < TRANSFER_PERIODS_MAX; i++) {
+            long before = led.getAsLong();
+            try {
+                transfers.get(period.toNanos(), TimeUnit.NANOSECONDS);
+                return true;
+            } catch (ExecutionException | TimeoutException e) {
+                if (led.getAsLong() >= before) {
+                    break;
+                }
+            }
+        }
+        return false;
+    }
+
+    private long led() {
+        return replicas.all().stream()
+                .filter(each -> each.status().role() == ReplicaStatus.Role.LEADER)
+                .count();
     }
 
     /// The replicas that are worth waiting for. Waiting does not help if the leader or the lagging
