@@ -41,6 +41,10 @@ public final class ControlPlaneClient implements AutoCloseable {
     /// timeout.
     private static final long READ_ATTEMPT_MILLIS = 2_000;
 
+    /// The timeout doubles each time that all addresses may have had it, because the description of
+    /// a large cluster can need more.
+    private static final int READ_DOUBLINGS_MAX = 3;
+
     private final KnownAddresses addresses;
     private final Function<String, ManagedChannel> connector;
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
@@ -151,6 +155,7 @@ public final class ControlPlaneClient implements AutoCloseable {
         private final CompletableFuture<R> reply = new CompletableFuture<>();
         private int failures;
         private int redirects;
+        private int timeouts;
         private @Nullable RequestFailure reason;
 
         Request(MethodDescriptor<Q, R> method, Q request, boolean write, Deadline deadline) {
@@ -162,11 +167,14 @@ public final class ControlPlaneClient implements AutoCloseable {
 
         void attempt() {
             String at = target();
+            int doublings = Math.min(timeouts / addresses.all().size(), READ_DOUBLINGS_MAX);
             Deadline until =
                     write
                             ? deadline
                             : Deadlines.within(
-                                    READ_ATTEMPT_MILLIS, TimeUnit.MILLISECONDS, deadline);
+                                    READ_ATTEMPT_MILLIS << doublings,
+                                    TimeUnit.MILLISECONDS,
+                                    deadline);
             var unused =
                     UnaryCall.send(
                                     ClusterHeader.attach(learning(at), cluster.getAsLong()),
@@ -194,6 +202,9 @@ public final class ControlPlaneClient implements AutoCloseable {
             if (!RetryRules.mayRetry(failure, write ? Idempotency.UNSAFE : Idempotency.SAFE)) {
                 reply.completeExceptionally(failure.toException());
                 return;
+            }
+            if (failure.code() == ErrorCode.DEADLINE_EXCEEDED) {
+                timeouts++;
             }
             if (reason == null || failure.code() != ErrorCode.DEADLINE_EXCEEDED) {
                 reason = failure;

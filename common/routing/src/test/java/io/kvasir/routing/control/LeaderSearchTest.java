@@ -3,6 +3,7 @@ package io.kvasir.routing.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -92,6 +93,17 @@ class LeaderSearchTest {
         assertThat(member.calls).hasValue(1);
         assertThat(request(false, member.address())).isEqualTo("leader");
         assertThat(member.calls).hasValue(3);
+    }
+
+    @Test
+    void givesASlowReadMoreTimeOnceEveryAddressWasTried() {
+        Member member =
+                new Member(_ ->
+                        Context.current().getDeadline().timeRemaining(TimeUnit.SECONDS) < 3
+                                ? Optional.of(Status.DEADLINE_EXCEEDED.asRuntimeException())
+                                : LEADS);
+
+        assertThat(request(false, member.address())).isEqualTo("leader");
     }
 
     private String request(boolean write, String... addresses) {
