@@ -132,7 +132,8 @@ final class CountSweeps {
         }
         Optional<Recount> found = look(replica, keyspace, task::pause);
         long endedNanos = nanos.getAsLong();
-        long tookNanos = endedNanos - begunNanos;
+        // After an abandoned scan of a large table, the full pause would take hours.
+        long tookNanos = found.isPresent() ? endedNanos - begunNanos : 0;
         due.put(table, endedNanos + Math.max(PAUSE_MIN_NANOS, PAUSE_OF_TABLE * tookNanos));
         if (found.isPresent()) {
             Recount seen = found.get();
@@ -200,8 +201,12 @@ final class CountSweeps {
             items++;
             bytes += StoredItem.sizeBytes(value);
             indexes = indexes.plus(LocalIndexSizes.of(state.tables(), key, value));
-            // A scan keeps the files of a removed replica on the disk.
-            abandoned = !replica.leadership().ready() || !pause.getAsBoolean();
+            // A scan keeps the files of a removed replica on the disk, and a split voids its
+            // result.
+            abandoned =
+                    !replica.leadership().ready()
+                            || !replica.state().epoch().equals(state.epoch())
+                            || !pause.getAsBoolean();
             return !late && !abandoned;
         }
 
