@@ -23,15 +23,15 @@ class LegacyLimitsTest {
     void legacyParametersTakeThousandsOfTerms() {
         table.createOnDemand();
         String fields = "{" + list(2000, "f@:{Value:{N:'@'}}") + "}";
-        String projection = "AttributesToGet:[" + list(255, "'f@'") + "]";
+        String projection = "AttributesToGet:[" + list(2000, "'f@'") + "]";
         String filter =
                 "ScanFilter:{f1999:{ComparisonOperator:'IN',AttributeValueList:["
                         + list(2000, "{N:'@'}")
                         + "]}},";
 
         assertThat(table.call("UpdateItem", KEY + "AttributeUpdates:" + fields)).isEmpty();
-        assertThat(table.call("GetItem", KEY + projection).path("Item")).hasSize(255);
-        assertThat(table.call("Scan", filter + projection).at("/Items/0")).hasSize(255);
+        assertThat(table.call("GetItem", KEY + projection).path("Item")).hasSize(2000);
+        assertThat(table.call("Scan", filter + projection).at("/Items/0")).hasSize(2000);
         assertThat(table.call("DeleteItem", KEY + "Expected:" + fields)).isEmpty();
     }
 

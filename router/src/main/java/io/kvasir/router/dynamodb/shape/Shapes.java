@@ -14,7 +14,6 @@ import io.kvasir.model.Limits;
 /// values are in the order of DynamoDB's messages.
 public final class Shapes {
     public static final String NAME_PATTERN = "[a-zA-Z0-9_.-]+";
-    private static final int ATTRIBUTES_TO_GET_MAX = 255;
 
     /// The name or ARN of an existing table.
     public static final Shape.Text TABLE =
@@ -44,7 +43,7 @@ public final class Shapes {
     public static final Shape.Text CONDITIONAL_OPERATOR = oneOf("OR", "AND");
     public static final Shape.Text SELECT =
             oneOf("SPECIFIC_ATTRIBUTES", "COUNT", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES");
-    public static final Shape ATTRIBUTES_TO_GET = listOf(text(), 1, ATTRIBUTES_TO_GET_MAX);
+    public static final Shape ATTRIBUTES_TO_GET = listOf(text(), 1, -1);
 
     private static final Shape.Text COMPARISON =
             oneOf(
