@@ -8,7 +8,6 @@ import io.kvasir.client.AccessDeniedException;
 import io.kvasir.client.ChangeGroup;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
-import io.kvasir.client.TableDescription;
 import io.kvasir.engines.trigger.Attempts;
 import io.kvasir.engines.trigger.FailedChanges;
 import io.kvasir.engines.trigger.HttpTarget;
@@ -90,6 +89,14 @@ public final class RunCommand implements Callable<Integer> {
     private boolean fromNow;
 
     @Option(
+            names = "--filter",
+            paramLabel = "PATTERN",
+            description =
+                    "Deliver only the changes that match this Lambda filter pattern, such as"
+                            + " '{\"eventName\":[\"INSERT\"]}'. Repeat it for alternatives.")
+    private List<String> filters = new ArrayList<>();
+
+    @Option(
             names = "--batch",
             paramLabel = "CHANGES",
             defaultValue = "100",
@@ -158,12 +165,18 @@ public final class RunCommand implements Callable<Integer> {
         requireWithin("--attempts", attempts, 1000);
         Duration limit = duration("--time-limit", limitSeconds);
         Duration pause = duration("--pause", pauseSeconds);
+        var filter =
+                Optional.of(filters).filter(given -> !given.isEmpty()).map(FilterPatterns::anyOf);
         // An interrupted command releases its leases before the process exits.
         try (var _ = new ShutdownHook(Thread.currentThread()::interrupt);
                 Closing parts = new Closing()) {
             Target target = target(limit, parts);
             KvasirClient client = parts.add(connection.open());
-            run(client, client.describeTable(table), target, pause);
+            run(
+                    client,
+                    new LambdaEvents(client, client.describeTable(table), region, filter),
+                    target,
+                    pause);
             return 0;
         }
     }
@@ -193,7 +206,7 @@ public final class RunCommand implements Callable<Integer> {
         return Duration.ofMillis(Math.max(1, (long) (seconds * MILLIS)));
     }
 
-    private void run(KvasirClient client, TableDescription described, Target target, Duration pause)
+    private void run(KvasirClient client, LambdaEvents events, Target target, Duration pause)
             throws Exception {
         FailedChanges failed = new FailedChanges(client, table, group);
         announceIfNew(failed);
@@ -201,7 +214,7 @@ public final class RunCommand implements Callable<Integer> {
                 new Trigger(
                         new Attempts(target, attempts, pause, screen.err()::println),
                         failed,
-                        new LambdaEvents(client, described, region)::formatOf);
+                        events::formatOf);
         List<ChangeGroup> members = new ArrayList<>();
         for (int i = 0; i < parallel; i++) {
             ChangeGroup member = client.group(table, group).limit(batch);

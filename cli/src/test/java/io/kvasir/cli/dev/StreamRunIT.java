@@ -154,6 +154,30 @@ class StreamRunIT {
     }
 
     @Test
+    void deliversOnlyTheChangesThatMatchAFilter() {
+        createTable("Filtered");
+        Path seen = directory.resolve("filtered");
+        List.of("skipped", "skipped too", "skipped again", "wanted")
+                .forEach(text -> put("Filtered", "a", text));
+        String filter = "--filter={\"dynamodb\":{\"NewImage\":{\"text\":{\"S\":[\"wanted\"]}}}}";
+
+        try (var _ =
+                new Running(
+                        "stream",
+                        "run",
+                        "Filtered",
+                        "--group=g",
+                        "--batch=2",
+                        filter,
+                        "--exec=cat >> " + seen,
+                        "--endpoint=" + endpoint)) {
+            await().atMost(WAIT).until(() -> read(seen).contains("wanted"));
+        }
+
+        assertThat(read(seen)).containsOnlyOnce("Records").containsOnlyOnce("eventName");
+    }
+
+    @Test
     void deliversToACommandAndDeadLettersFailuresUntilRetried() throws IOException {
         createTable("Letters");
         Path seen = directory.resolve("seen");

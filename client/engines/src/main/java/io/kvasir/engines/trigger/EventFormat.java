@@ -9,4 +9,7 @@ public interface EventFormat {
 
     /// The id of a change in its events, which is the same in every delivery.
     String id(TakenChange change);
+
+    /// Whether the target wants a change. Others are skipped.
+    boolean includes(TakenChange change);
 }

@@ -119,7 +119,11 @@ public final class Trigger {
         try (ExecutorService worker = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<?> delivery =
                     worker.submit(() -> {
-                        deliver(format, taken.changes(), holdsLease);
+                        List<TakenChange> wanted =
+                                taken.changes().stream().filter(format::includes).toList();
+                        if (!wanted.isEmpty()) {
+                            deliver(format, wanted, holdsLease);
+                        }
                         return null;
                     });
             try {

@@ -20,11 +20,11 @@ public final class Glob {
         return new Glob(pattern.codePoints().map(c -> c == '*' || c == '?' ? -c : c));
     }
 
-    static Glob literal(String text) {
+    public static Glob literal(String text) {
         return new Glob(text.codePoints());
     }
 
-    static Glob joined(List<Glob> parts) {
+    public static Glob joined(List<Glob> parts) {
         return new Glob(parts.stream().flatMapToInt(part -> IntStream.of(part.symbols)));
     }
 
