@@ -71,9 +71,18 @@ public final class ContextCommand {
                                             + " commands. The secret is prompted for, or read from"
                                             + " standard input.")
                     @Nullable String accessKey,
+            @Option(
+                            names = "--region",
+                            paramLabel = "REGION",
+                            description =
+                                    "The region for `kvasir context env` (default: us-east-1).")
+                    @Nullable String region,
             @Mixin TlsOptions tls) {
         Connection.requireAddresses(endpoints);
         Contexts known = contexts.get();
+        if (region != null) {
+            known.assignRegion(name, region);
+        }
         ClientSecurity security = tls.given().or(known.security(name));
         boolean usesTls = security.usesTls();
         if (dynamoDb == null && accessKey != null && !usesTls) {
@@ -85,18 +94,39 @@ public final class ContextCommand {
         }
         Optional<Credentials> given =
                 Optional.ofNullable(accessKey).map(id -> new Credentials(id, secret.get()));
-        Optional<String> address = Optional.ofNullable(dynamoDb).map(each -> url(each, usesTls));
-        if (address.isEmpty() && given.isPresent() && known.endpoints().containsKey(name)) {
-            // A new key replaces the old one for both APIs.
-            address = known.dynamoDb(name).map(DynamoDb::address);
-        }
-        Credentials key = given.or(security::credentials).orElse(new Credentials(ANY, ANY));
         known.set(
                 name,
                 String.join(",", endpoints),
-                address.map(url -> new DynamoDb(url, key.accessKeyId(), key.secret())),
+                dynamoDb(known, name, dynamoDb, given, security),
                 usesTls ? given.map(security::with).orElse(security) : security);
         return 0;
+    }
+
+    /// The context's DynamoDB endpoint after a change. A new key replaces the old one for both
+    /// APIs.
+    private static Optional<DynamoDb> dynamoDb(
+            Contexts known,
+            String name,
+            @Nullable String address,
+            Optional<Credentials> given,
+            ClientSecurity security) {
+        if (address != null) {
+            Credentials key = given.or(security::credentials).orElse(new Credentials(ANY, ANY));
+            return Optional.of(
+                    new DynamoDb(
+                            url(address, security.usesTls()), key.accessKeyId(), key.secret()));
+        }
+        boolean gainsTls = security.usesTls() && !known.security(name).usesTls();
+        return Optional.of(name)
+                .filter(known.endpoints()::containsKey)
+                .flatMap(known::dynamoDb)
+                .map(old ->
+                        new DynamoDb(
+                                gainsTls
+                                        ? old.address().replaceFirst("^http:", "https:")
+                                        : old.address(),
+                                given.map(Credentials::accessKeyId).orElse(old.accessKeyId()),
+                                given.map(Credentials::secret).orElse(old.secretAccessKey())));
     }
 
     private static String url(String address, boolean tls) {
@@ -143,8 +173,9 @@ public final class ContextCommand {
         export("AWS_ACCESS_KEY_ID", programs.accessKeyId());
         export("AWS_SECRET_ACCESS_KEY", programs.secretAccessKey());
         // The AWS CLI and the SDKs require a region, but read different variables.
-        export("AWS_DEFAULT_REGION", REGION);
-        export("AWS_REGION", REGION);
+        String region = known.region(wanted).orElse(REGION);
+        export("AWS_DEFAULT_REGION", region);
+        export("AWS_REGION", region);
         known.security(wanted)
                 .file(ClientSecurity.Part.AUTHORITY)
                 .ifPresent(authority -> {

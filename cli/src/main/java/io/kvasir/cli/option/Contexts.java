@@ -25,14 +25,17 @@ import java.util.regex.Pattern;
 
 /// The user's named clusters, stored in a file that only the user can read. Each line is `name
 /// address,address`, optionally followed by a DynamoDB endpoint, an access key ID and its secret,
-/// and by security settings as URL-encoded `name=value`. A `*` before the name marks the current
-/// context.
+/// and by security settings and a region as URL-encoded `name=value`. A `*` before the name marks
+/// the current context.
 public final class Contexts {
     private static final String FILE = "kvasir/contexts";
     private static final int WORDS_OF_CREDENTIALS = 3;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
+    private static final String REGION_PREFIX = "region=";
+
     private final Path file;
+    private final Map<String, String> regions = new HashMap<>();
     private final SequencedMap<String, String> endpoints = new TreeMap<>();
     private final Map<String, DynamoDb> dynamoDb = new HashMap<>();
     private final Map<String, ClientSecurity> security = new HashMap<>();
@@ -101,6 +104,11 @@ public final class Contexts {
 
     private void read(Path source, String line) {
         String[] words = line.strip().split("\\s+", -1);
+        Optional<String> region =
+                Optional.of(words[words.length - 1]).filter(word -> word.startsWith(REGION_PREFIX));
+        if (region.isPresent() && words.length > 2) {
+            words = Arrays.copyOf(words, words.length - 1);
+        }
         boolean hasDynamoDb = words.length > 2 && part(words[2]).isEmpty();
         int positional = hasDynamoDb ? 2 + WORDS_OF_CREDENTIALS : 2;
         Map<Part, String> parts = new EnumMap<>(Part.class);
@@ -121,6 +129,7 @@ public final class Contexts {
         boolean isCurrent = words[0].startsWith("*");
         String name = isCurrent ? words[0].substring(1) : words[0];
         endpoints.put(name, words[1]);
+        region.ifPresent(word -> regions.put(name, word.substring(REGION_PREFIX.length())));
         security.put(name, new ClientSecurity(parts));
         if (hasDynamoDb) {
             dynamoDb.put(name, new DynamoDb(words[2], words[3], words[4]));
@@ -188,16 +197,21 @@ public final class Contexts {
         set(name, addresses, programs, security(name));
     }
 
+    /// The region for AWS SDKs, if the context has one.
+    public Optional<String> region(String name) {
+        return Optional.ofNullable(regions.get(name));
+    }
+
+    /// Gives a context a region, which the next [#set] saves.
+    public void assignRegion(String name, String region) {
+        requireName("region", region);
+        regions.put(name, region);
+    }
+
     /// Also replaces the context's security settings.
     public void set(
             String name, String addresses, Optional<DynamoDb> programs, ClientSecurity secured) {
-        if (!NAME.matcher(name).matches()) {
-            throw new InvalidArgumentException(
-                    "context '"
-                            + name
-                            + "' must have 1 to 63 letters, digits, dots, dashes or"
-                            + " underscores, and start with a letter or digit");
-        }
+        requireName("context", name);
         if (endpoints.isEmpty()) {
             current = Optional.of(name);
         }
@@ -205,6 +219,17 @@ public final class Contexts {
         security.put(name, secured);
         programs.ifPresent(each -> dynamoDb.put(name, each));
         write();
+    }
+
+    private static void requireName(String kind, String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new InvalidArgumentException(
+                    kind
+                            + " '"
+                            + name
+                            + "' must have 1 to 63 letters, digits, dots, dashes or"
+                            + " underscores, and start with a letter or digit");
+        }
     }
 
     public void use(String name) {
@@ -218,6 +243,7 @@ public final class Contexts {
         endpoints.remove(name);
         dynamoDb.remove(name);
         security.remove(name);
+        regions.remove(name);
         current = current.filter(used -> !used.equals(name));
         write();
     }
@@ -253,6 +279,7 @@ public final class Contexts {
                 .parts()
                 .forEach((part, value) ->
                         words.add(prefix(part) + URLEncoder.encode(value, StandardCharsets.UTF_8)));
+        region(name).ifPresent(region -> words.add(REGION_PREFIX + region));
         return String.join(" ", words);
     }
 

@@ -93,4 +93,26 @@ class ContextCommandTest {
         assertThat(rejection)
                 .hasMessageContaining("kvasir context set trial r1:7400 --dynamodb HOST:PORT");
     }
+
+    @Test
+    void envExportsTheStoredRegion() {
+        run("set", "live", "r1:7400", "--region", "eu-west-1");
+        run("set", "live", "r1:7400", "--dynamodb", "r1:8000", "--tls");
+        run("set", "live", "r1:7400", "--region", "eu west");
+
+        assertThat(rejection).hasMessageContaining("region 'eu west' must have");
+        assertThat(run("env").lines())
+                .contains("export AWS_REGION='eu-west-1'", "export AWS_DEFAULT_REGION='eu-west-1'");
+    }
+
+    @Test
+    void contextThatGainsTlsUsesHttpsUnlessToldOtherwise() {
+        run("set", "live", "r1:7400", "--dynamodb", "r1:8000", "--access-key", "app");
+        run("set", "live", "r1:7400", "--tls");
+        assertThat(run("list")).contains("https://r1:8000 as app");
+
+        run("set", "live", "r1:7400", "--dynamodb", "http://proxy:80");
+        run("set", "live", "r2:7400", "--tls");
+        assertThat(run("list")).contains("http://proxy:80");
+    }
 }
