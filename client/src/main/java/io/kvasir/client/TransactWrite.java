@@ -16,7 +16,7 @@ import java.util.Optional;
 ///                 .update(UpdateItem.in("Stock", key).add("Count", AttributeValue.of(-1))));
 /// ```
 ///
-/// @param actions 1 to 100 actions, which must not request return values
+/// @param actions 1 to 100 actions, whose return values are in [TransactResult#items()]
 /// @param clientRequestToken the idempotency token; if empty, the client generates one unless it
 ///   was built without tokens
 /// @param timeout empty for the client's default

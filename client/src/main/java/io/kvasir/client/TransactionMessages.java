@@ -107,7 +107,9 @@ final class TransactionMessages {
     }
 
     static TransactResult of(TransactWriteResponse reply) {
-        return new TransactResult(List.of(), info(reply.getInfo()));
+        return new TransactResult(
+                reply.getItemsList().stream().map(TransactionMessages::found).toList(),
+                info(reply.getInfo()));
     }
 
     static TransactResult of(TransactGetResponse reply) {

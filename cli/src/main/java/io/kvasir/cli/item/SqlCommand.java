@@ -245,6 +245,8 @@ public final class SqlCommand implements Callable<Integer> {
         consumption.print(screen, done.info());
         if (done.items().stream().anyMatch(Optional::isPresent)) {
             done.items().forEach(this::print);
+        } else if (done.items().isEmpty()) {
+            screen.warn("the transaction committed, but its RETURNING values are unavailable");
         }
         return 0;
     }

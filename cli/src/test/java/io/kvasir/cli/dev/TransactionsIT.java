@@ -15,6 +15,7 @@ import io.kvasir.client.InvalidRequestException;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Query;
+import io.kvasir.client.ReturnValues;
 import io.kvasir.client.Scan;
 import io.kvasir.client.Statement;
 import io.kvasir.client.StatementPage;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests of multi-partition transactions and statements through a router, a direct client and the
@@ -102,6 +104,42 @@ class TransactionsIT {
 
     private static PutItem put(String id, long n) {
         return PutItem.into(TABLE, key(id).with("n", AttributeValue.of(n)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 0", "false, 3", "true, 3"})
+    void returnsItsValuesUnlessItIsARetry(boolean direct, int largeItems) {
+        String run = "returning-" + direct + largeItems;
+        try (KvasirClient client = client(direct)) {
+            client.put(put(run, 1));
+            TransactWrite write =
+                    TransactWrite.of()
+                            .token(run)
+                            .update(
+                                    UpdateItem.in(TABLE, key(run))
+                                            .add("n", AttributeValue.of(2))
+                                            .returning(ReturnValues.UPDATED_NEW))
+                            .put(put(run + "new", 1).returning(ReturnValues.ALL_OLD));
+            // Items that exceed one log entry take two phases.
+            for (int i = 0; i < largeItems; i++) {
+                write =
+                        write.put(
+                                PutItem.into(
+                                        TABLE,
+                                        key(run + i)
+                                                .with(
+                                                        "text",
+                                                        AttributeValue.of("x".repeat(300_000)))));
+            }
+
+            assertThat(client.transactWrite(write).items())
+                    .hasSize(2 + largeItems)
+                    .startsWith(Optional.of(Item.of("n", AttributeValue.of(3))), Optional.empty());
+            assertThat(client.transactWrite(write).items()).isEmpty();
+            String delete = "DELETE FROM Trial WHERE id = '" + run + "' RETURNING ALL OLD *";
+            assertThat(client.executeTransaction(List.of(Statement.of(delete))).items())
+                    .containsExactly(Optional.of(put(run, 3).item()));
+        }
     }
 
     @ParameterizedTest

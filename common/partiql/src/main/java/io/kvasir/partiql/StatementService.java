@@ -5,7 +5,6 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
-import io.kvasir.model.expression.partiql.Returning;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -275,31 +274,19 @@ public final class StatementService implements Statements {
         List<Action> actions = new ArrayList<>();
         for (int i = 0; i < statements.size(); i++) {
             Statement statement = statements.get(i);
-            requireNoReturning(statement);
             actions.add(action(request.getStatements(i), statement, table(statement, caller)));
         }
         TransactWrite write = new TransactWrite(actions, request.getClientRequestToken());
         var outcome = DataPlane.await(items.transactWrite(write, caller));
+        var written = TransactionReplies.of(outcome, write);
         ExecuteTransactionResponse.Builder reply =
                 ExecuteTransactionResponse.newBuilder()
-                        .setInfo(TransactionReplies.of(outcome, write).getInfo());
-        actions.forEach(action -> reply.addItems(FoundItem.getDefaultInstance()));
-        return reply.build();
-    }
-
-    private static void requireNoReturning(Statement statement) {
-        Returning returning =
-                switch (statement) {
-                    case Statement.Update update -> update.returning();
-                    case Statement.Delete delete -> delete.returning();
-                    case Statement.Insert insert -> Returning.NONE;
-                    case Statement.Select select -> Returning.NONE;
-                    case Statement.Exists exists -> Returning.NONE;
-                };
-        if (returning != Returning.NONE) {
-            throw new InvalidArgumentException(
-                    "RETURNING clause is not supported in ExecuteTransaction.");
+                        .setInfo(written.getInfo())
+                        .addAllItems(written.getItemsList());
+        if (actions.stream().noneMatch(Action::returnsValues)) {
+            actions.forEach(action -> reply.addItems(FoundItem.getDefaultInstance()));
         }
+        return reply.build();
     }
 
     private static void requireCount(int count, int most) {

@@ -183,7 +183,9 @@ public final class Steps {
                             int oldSize,
                             int newSize,
                             long lockVersion,
-                            List<IndexUnits> indexes) -> {
+                            List<IndexUnits> indexes,
+                            var returned) -> {
+                returned.ifPresent(bytes -> wire.setAttributes(Reader.bytes(bytes)));
                 wire.setOldSizeBytes(oldSize).setNewSizeBytes(newSize).setLockVersion(lockVersion);
                 indexes.forEach(each -> wire.addIndexUnits(IndexCodec.toWire(each)));
             }

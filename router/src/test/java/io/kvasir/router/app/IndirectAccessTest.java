@@ -83,6 +83,10 @@ class IndirectAccessTest {
                                 RECORDS + "," + ownGroup,
                                 "writer",
                                 EVERYTHING,
+                                "blind",
+                                EVERYTHING.replace(
+                                        "}",
+                                        ",'Condition':{'StringEquals':{'dynamodb:ReturnValues':'NONE'}}}"),
                                 "fenced",
                                 EVERYTHING + "," + statement("Deny", "*", GROUPS)));
     }
@@ -140,6 +144,18 @@ class IndirectAccessTest {
         assertThat(call(router.as("member"), method, "@T group:'own' " + invalid))
                 .startsWith("INVALID_ARGUMENT");
         router.awaitAudit("denial", "reader", "kvasir.groups");
+    }
+
+    @Test
+    void transactionNeedsThePermissionForItsReturnValues() {
+        assertThat(call(router.as("blind"), "TransactWrite", "actions{delete{@T}}"))
+                .doesNotContain(DENIED);
+        assertThat(
+                        call(
+                                router.as("blind"),
+                                "TransactWrite",
+                                "actions{delete{@T return_values:ALL_OLD}}"))
+                .contains(DENIED);
     }
 
     @Test

@@ -71,7 +71,7 @@ import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactGetReply;
 import io.kvasir.routing.request.TransactWrite;
 import io.kvasir.routing.request.TransactionOutcome;
-import io.kvasir.routing.request.TransactionOutcome.ActionSizes;
+import io.kvasir.routing.request.TransactionOutcome.ActionResult;
 import io.kvasir.routing.request.UpdateItem;
 import io.kvasir.routing.request.WriteOptions;
 import io.kvasir.routing.request.WriteReply;
@@ -607,7 +607,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
             }
             // Sizes are not tested here, but a reply without any would denote an idempotent replay.
             return new TransactionOutcome.Committed(
-                    Collections.nCopies(request.actions().size(), ActionSizes.NONE));
+                    Collections.nCopies(request.actions().size(), ActionResult.NONE));
         });
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 /// @param clientRequestToken makes retries within 10 minutes idempotent; empty for none
 public record TransactWrite(List<Action> actions, String clientRequestToken)
         implements WriteRequest<TransactionOutcome> {
-    /// One action. Return values and tokens of the single requests are ignored.
+    /// One action. Tokens of the single requests are ignored.
     public sealed interface Action {
         record Put(PutItem request) implements Action {}
 
@@ -30,6 +30,19 @@ public record TransactWrite(List<Action> actions, String clientRequestToken)
                 case Delete delete -> delete.request().table();
                 case Check check -> check.table();
             };
+        }
+
+        default WriteOptions options() {
+            return switch (this) {
+                case Put put -> put.request().options();
+                case Update update -> update.request().options();
+                case Delete delete -> delete.request().options();
+                case Check check -> check.options();
+            };
+        }
+
+        default boolean returnsValues() {
+            return options().returnValues() != ReturnValues.NONE;
         }
 
         /// Returns the global key of the action's item.

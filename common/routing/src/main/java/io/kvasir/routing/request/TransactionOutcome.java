@@ -6,13 +6,14 @@ import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.table.IndexUnits;
 import io.kvasir.model.table.TableUnits;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// The outcome of a transaction.
 public sealed interface TransactionOutcome {
-    /// @param actions sizes for capacity accounting; empty if an earlier attempt with the same
-    ///   token committed
-    record Committed(List<ActionSizes> actions) implements TransactionOutcome {
+    /// @param actions one for each action; empty if an earlier attempt with the same token
+    ///   committed
+    record Committed(List<ActionResult> actions) implements TransactionOutcome {
         public Committed {
             actions = List.copyOf(actions);
         }
@@ -30,20 +31,23 @@ public sealed interface TransactionOutcome {
     /// A failure, whose code says whether it may have had an effect.
     record Failed(RequestFailure failure) implements TransactionOutcome {}
 
-    /// Item sizes by DynamoDB's rules; 0 for an absent item.
+    /// The result of an action. Item sizes follow DynamoDB's rules, and are 0 for an absent item.
     ///
     /// @param indexes the capacity consumed in indexes
     /// @param collectionBytes as in `WriteReply`
-    record ActionSizes(
+    /// @param returned the return values, which may have no attributes; empty if they were not
+    ///   requested, or the response with them was lost
+    record ActionResult(
             int oldSizeBytes,
             int newSizeBytes,
             List<IndexUnits> indexes,
-            OptionalLong collectionBytes) {
+            OptionalLong collectionBytes,
+            Optional<EncodedItem> returned) {
         /// The sizes of an action that changed nothing.
-        public static final ActionSizes NONE =
-                new ActionSizes(0, 0, List.of(), OptionalLong.empty());
+        public static final ActionResult NONE =
+                new ActionResult(0, 0, List.of(), OptionalLong.empty(), Optional.empty());
 
-        public ActionSizes {
+        public ActionResult {
             indexes = List.copyOf(indexes);
         }
 

@@ -11,7 +11,8 @@ import io.kvasir.proto.internal.v1.TransactActionResult;
 import io.kvasir.proto.internal.v1.TransactResponse;
 import io.kvasir.routing.execute.step.PreparedKey;
 import io.kvasir.routing.execute.step.StepOutcome;
-import io.kvasir.routing.request.TransactionOutcome.ActionSizes;
+import io.kvasir.routing.request.EncodedItem;
+import io.kvasir.routing.request.TransactionOutcome.ActionResult;
 import io.kvasir.routing.request.TransactionOutcome.Canceled;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,23 +100,24 @@ record ActionResponses(List<StepOutcome> outcomes) {
                 .orElse(CancellationReason.NONE);
     }
 
-    List<ActionSizes> sizes() {
+    List<ActionResult> results() {
         return outcomes.stream()
                 .map(outcome ->
-                        result(outcome)
-                                .map(action ->
-                                        new ActionSizes(
-                                                action.getOldSizeBytes(),
-                                                action.getNewSizeBytes(),
-                                                action.getIndexUnitsList().stream()
-                                                        .map(IndexCodec::fromWire)
-                                                        .toList(),
-                                                action.hasCollectionBytes()
-                                                        ? OptionalLong.of(
-                                                                action.getCollectionBytes())
-                                                        : OptionalLong.empty()))
-                                .orElse(ActionSizes.NONE))
+                        result(outcome).map(ActionResponses::decoded).orElse(ActionResult.NONE))
                 .toList();
+    }
+
+    private static ActionResult decoded(TransactActionResult action) {
+        return new ActionResult(
+                action.getOldSizeBytes(),
+                action.getNewSizeBytes(),
+                action.getIndexUnitsList().stream().map(IndexCodec::fromWire).toList(),
+                action.hasCollectionBytes()
+                        ? OptionalLong.of(action.getCollectionBytes())
+                        : OptionalLong.empty(),
+                action.hasAttributes()
+                        ? Optional.of(EncodedItem.of(action.getAttributes()))
+                        : Optional.empty());
     }
 
     /// The locks that were taken, or may have been.

@@ -12,7 +12,7 @@ import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.StepPart;
 import io.kvasir.routing.request.TransactionOutcome;
-import io.kvasir.routing.request.TransactionOutcome.ActionSizes;
+import io.kvasir.routing.request.TransactionOutcome.ActionResult;
 import io.kvasir.routing.request.TransactionOutcome.Committed;
 import io.kvasir.routing.request.TransactionOutcome.Failed;
 import io.kvasir.routing.retry.RetryRules;
@@ -113,7 +113,7 @@ public final class TransactionCoordinator {
             return afterEarlier(state.certain(), id, record.get());
         }
         return responses.areAccepted()
-                ? end(state, new Committed(responses.sizes()))
+                ? end(state, new Committed(responses.results()))
                 : rejected(state.certain(), id, responses);
     }
 
@@ -223,7 +223,7 @@ public final class TransactionCoordinator {
                             TransactionRecovery.record(outcomes.getFirst());
                     if (record.isPresent()
                             && record.get().getState() == TransactRecord.State.COMMITTED) {
-                        return committed(state, id, record.get(), responses.sizes());
+                        return committed(state, id, record.get(), responses.results());
                     }
                     return new Protocol.First<>(
                             TransactionRecovery.abort(id, locks),
@@ -251,7 +251,7 @@ public final class TransactionCoordinator {
                     }
                     if (record.isPresent()
                             && record.get().getState() == TransactRecord.State.COMMITTED) {
-                        return committed(state, id, record.get(), responses.sizes());
+                        return committed(state, id, record.get(), responses.results());
                     }
                     return new Protocol.First<>(
                             TransactionRecovery.abort(id, locks),
@@ -266,8 +266,8 @@ public final class TransactionCoordinator {
             CoordinatorState state,
             TransactionId id,
             TransactRecord record,
-            List<ActionSizes> sizes) {
-        Protocol<TransactionOutcome> end = end(state, new Committed(sizes));
+            List<ActionResult> results) {
+        Protocol<TransactionOutcome> end = end(state, new Committed(results));
         return record.getFinished()
                 ? end
                 : new Protocol.Background<>(

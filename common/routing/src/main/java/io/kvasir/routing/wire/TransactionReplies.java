@@ -4,14 +4,19 @@ import io.kvasir.model.capacity.CapacityUnits;
 import io.kvasir.model.capacity.ReadMode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.MessageLimits;
 import io.kvasir.proto.v1.FoundItem;
 import io.kvasir.proto.v1.ReplyInfo;
 import io.kvasir.proto.v1.TransactGetResponse;
 import io.kvasir.proto.v1.TransactWriteResponse;
+import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactGetReply;
 import io.kvasir.routing.request.TransactWrite;
 import io.kvasir.routing.request.TransactionOutcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /// An encoder of transaction outcomes as `kvasir.v1.Data` responses.
 public final class TransactionReplies {
@@ -31,12 +36,36 @@ public final class TransactionReplies {
                             write.actions().get(i).table(),
                             committed.actions().get(i).units().total());
                 }
-                yield reply.build();
+                yield reply.addAllItems(returned(committed, write)).build();
             }
             case TransactionOutcome.Canceled canceled ->
                     throw RequestFailure.canceled(canceled.reasons()).toException();
             case TransactionOutcome.Failed failed -> throw failed.failure().toException();
         };
+    }
+
+    /// Returns all requested values or none, so that a lost value is not mistaken for an absent
+    /// item. A response that a client rejects as too large would hide the commit.
+    private static List<FoundItem> returned(
+            TransactionOutcome.Committed committed, TransactWrite write) {
+        if (write.actions().stream().noneMatch(TransactWrite.Action::returnsValues)) {
+            return List.of();
+        }
+        List<FoundItem> items = new ArrayList<>();
+        long bytes = 0;
+        for (int i = 0; i < committed.actions().size(); i++) {
+            Optional<EncodedItem> values = committed.actions().get(i).returned();
+            FoundItem.Builder item = FoundItem.newBuilder();
+            values.filter(each -> !each.bytes().isEmpty())
+                    .ifPresent(each -> item.setItem(DataReplies.item(each)));
+            items.add(item.build());
+            bytes += items.getLast().getSerializedSize();
+            if (bytes > MessageLimits.REPLY_BYTES_MAX
+                    || (values.isEmpty() && write.actions().get(i).returnsValues())) {
+                return List.of();
+            }
+        }
+        return items;
     }
 
     /// @param get the request

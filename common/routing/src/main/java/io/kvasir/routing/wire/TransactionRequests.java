@@ -37,27 +37,11 @@ public final class TransactionRequests {
                                     "an action of the transaction is none of put, update, delete"
                                             + " and check");
                 };
-        WriteOptions options = options(action);
-        if (options.returnValues() != ReturnValues.NONE) {
-            throw new InvalidArgumentException(
-                    "return_values of an action is "
-                            + options.returnValues()
-                            + "; a transaction returns nothing");
-        }
-        if (!options.clientRequestToken().isEmpty()) {
+        if (!action.options().clientRequestToken().isEmpty()) {
             throw new InvalidArgumentException(
                     "client_request_token is set on an action; set it on the transaction");
         }
         return action;
-    }
-
-    private static WriteOptions options(Action action) {
-        return switch (action) {
-            case Action.Put put -> put.request().options();
-            case Action.Update update -> update.request().options();
-            case Action.Delete delete -> delete.request().options();
-            case Action.Check check -> check.options();
-        };
     }
 
     private static Action check(ConditionCheck wire) {

@@ -49,8 +49,14 @@ public sealed interface TransactionResult extends CommandOutcome {
         ///
         /// @param lockVersion the version of the lock, if one was requested
         /// @param indexes as in `WriteOutcome.Done`
+        /// @param returned the return values as a serialized `kvasir.v1.Item`, which may have no
+        ///   attributes; empty if they were not requested, or the step is a duplicate
         record Succeeded(
-                int oldSizeBytes, int newSizeBytes, long lockVersion, List<IndexUnits> indexes)
+                int oldSizeBytes,
+                int newSizeBytes,
+                long lockVersion,
+                List<IndexUnits> indexes,
+                Optional<Bytes> returned)
                 implements ActionResult {
             public Succeeded {
                 indexes = List.copyOf(indexes);

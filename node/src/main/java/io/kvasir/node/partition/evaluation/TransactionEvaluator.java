@@ -17,6 +17,7 @@ import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +129,11 @@ public final class TransactionEvaluator {
             if (existing != null && existing.transaction().equals(prepare.transaction())) {
                 results.add(
                         new ActionResult.Succeeded(
-                                0, size(existing.prepared()), existing.version(), List.of()));
+                                0,
+                                size(existing.prepared()),
+                                existing.version(),
+                                List.of(),
+                                Optional.empty()));
                 continue;
             }
             ActionEvaluation each = evaluate(action, existing, context);
@@ -136,7 +141,11 @@ public final class TransactionEvaluator {
             if (each.result() instanceof ActionResult.Succeeded fine) {
                 results.add(
                         new ActionResult.Succeeded(
-                                fine.oldSizeBytes(), fine.newSizeBytes(), version, fine.indexes()));
+                                fine.oldSizeBytes(),
+                                fine.newSizeBytes(),
+                                version,
+                                fine.indexes(),
+                                fine.returned()));
                 Bytes key = LockRecord.key(action.command().key());
                 LockRecord lock =
                         new LockRecord(
@@ -177,7 +186,11 @@ public final class TransactionEvaluator {
             case WriteOutcome.Done done ->
                     new ActionEvaluation(
                             new ActionResult.Succeeded(
-                                    done.oldSizeBytes(), done.newSizeBytes(), 0, done.indexes()),
+                                    done.oldSizeBytes(),
+                                    done.newSizeBytes(),
+                                    0,
+                                    done.indexes(),
+                                    returned(command, done)),
                             evaluation.mutations(),
                             prepared(action, evaluation));
             case WriteOutcome.Failed failed ->
@@ -189,6 +202,12 @@ public final class TransactionEvaluator {
                     ActionEvaluation.rejected(
                             new ActionResult.Conflict(conflicted.holder(), conflicted.ageMs()));
         };
+    }
+
+    private static Optional<Bytes> returned(WriteCommand command, WriteOutcome.Done done) {
+        return command.returned() == WriteCommand.ReturnedAttributes.NONE
+                ? Optional.empty()
+                : Optional.of(done.attributes().orElse(Bytes.EMPTY));
     }
 
     private static Prepared prepared(Action action, Evaluation evaluation) {

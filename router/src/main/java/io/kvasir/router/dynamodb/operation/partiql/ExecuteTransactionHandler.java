@@ -36,7 +36,7 @@ import io.kvasir.routing.request.TransactGetReply.Found;
 import io.kvasir.routing.request.TransactWrite;
 import io.kvasir.routing.request.TransactWrite.Action;
 import io.kvasir.routing.request.TransactionOutcome;
-import io.kvasir.routing.request.TransactionOutcome.ActionSizes;
+import io.kvasir.routing.request.TransactionOutcome.ActionResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -240,10 +240,10 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
 
     /// @param sizes empty for an idempotent replay, which is billed as a read
     private static byte[] written(
-            Structure request, List<Action> actions, List<ActionSizes> sizes) {
+            Structure request, List<Action> actions, List<ActionResult> sizes) {
         SequencedMap<String, TableUnits> units = new LinkedHashMap<>();
         for (int i = 0; i < actions.size(); i++) {
-            ActionSizes each = i < sizes.size() ? sizes.get(i) : ActionSizes.NONE;
+            ActionResult each = i < sizes.size() ? sizes.get(i) : ActionResult.NONE;
             units.merge(actions.get(i).table().value(), each.units(), TableUnits::plus);
         }
         return reply(request, List.of(), units, sizes.isEmpty() ? Use.READ : Use.WRITE);

@@ -32,7 +32,7 @@ import io.kvasir.routing.request.ReturnValues;
 import io.kvasir.routing.request.TransactWrite;
 import io.kvasir.routing.request.TransactWrite.Action;
 import io.kvasir.routing.request.TransactionOutcome;
-import io.kvasir.routing.request.TransactionOutcome.ActionSizes;
+import io.kvasir.routing.request.TransactionOutcome.ActionResult;
 import io.kvasir.routing.request.UpdateItem;
 import io.kvasir.routing.request.WriteOptions;
 import java.util.ArrayList;
@@ -229,12 +229,12 @@ record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte
     private static byte[] reply(
             Structure request,
             List<Action> actions,
-            List<ActionSizes> sizes,
+            List<ActionResult> sizes,
             CollectionMetrics collections) {
         ConsumedCapacity capacity = ConsumedCapacity.wanted(request);
         SequencedMap<String, TableUnits> units = new LinkedHashMap<>();
         for (int i = 0; i < actions.size(); i++) {
-            ActionSizes each = i < sizes.size() ? sizes.get(i) : ActionSizes.NONE;
+            ActionResult each = i < sizes.size() ? sizes.get(i) : ActionResult.NONE;
             units.merge(actions.get(i).table().value(), each.units(), TableUnits::plus);
         }
         Use use = sizes.isEmpty() ? Use.READ : Use.WRITE;
