@@ -17,7 +17,7 @@ final class TokenReader {
 
     private static final BigInteger LIST_INDEX_MAX = BigInteger.valueOf(Integer.MAX_VALUE);
 
-    /// Enough for 10,000 legacy updates or conditions.
+    /// Enough for 10,000 legacy updates or values.
     private static final int TRANSLATED_BYTES_MAX = 256 * 1024;
 
     private final ExpressionKind kind;
