@@ -1,5 +1,7 @@
 package io.kvasir.node.app;
 
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
@@ -156,7 +158,10 @@ final class Reports {
                         .setAppliedIndex(state.applied().index())
                         .setCommitIndex(status.commitIndex())
                         .setCopiedBytes(replica.copiedBytes())
-                        .addAllDroppedKeyspaces(state.droppedKeyspaces());
+                        .addAllDroppedKeyspaces(
+                                state.droppedKeyspaces().stream()
+                                        .filter(keyspace -> isInRange(keyspace, state))
+                                        .toList());
         switch (state.merging().orElse(null)) {
             case Merging.Sealed(PartitionId into, Epoch epoch) ->
                     report.setSeal(
@@ -175,7 +180,7 @@ final class Reports {
             state.tables()
                     .rules()
                     .forEach((keyspace, rules) -> {
-                        if (rules.isOrdered()) {
+                        if (rules.isOrdered() && isInRange(keyspace, state)) {
                             report.addRules(
                                     TableRulesReport.newBuilder()
                                             .setKeyspace(keyspace)
@@ -208,6 +213,12 @@ final class Reports {
                             range -> replica.store().storedBytes(Splits.items(range)));
             report.putBackfilledBytes(feed.index().value(), Math.round(share * bytes));
         }
+    }
+
+    /// Both halves of a split keep all rules and deletions. Reporting them all would make a
+    /// heartbeat grow with tables times partitions.
+    private static boolean isInRange(int keyspace, PartitionState state) {
+        return GlobalKey.keyspaceRange(new KeyspaceId(keyspace)).overlaps(state.range());
     }
 
     private static int openShards(PartitionState state) {
