@@ -60,6 +60,10 @@ final class RocksOptions implements AutoCloseable {
     /// Enough for 6 TB. RocksDB keeps some memory for each open file.
     private static final int OPEN_FILES_MAX = 100_000;
 
+    /// Every flush adds to the manifest, and a start replays it. RocksDB's default is 1 GB; it
+    /// raises this limit by itself for a store with many files.
+    private static final long MANIFEST_BYTES = 32L << 20;
+
     private static final long SYNC_EVERY_BYTES = 1L << 20;
 
     /// The deletion rate of obsolete files. On a file system with online discard, deleting a few
@@ -120,6 +124,7 @@ final class RocksOptions implements AutoCloseable {
                         .setRateLimiter(rateLimiter.limiter())
                         .setSstFileManager(files)
                         .setManifestPreallocationSize(0)
+                        .setMaxManifestFileSize(MANIFEST_BYTES)
                         // Otherwise the last reader of obsolete files or memtables frees them, and
                         // that may be a thread that others wait for.
                         .setAvoidUnnecessaryBlockingIO(true)
