@@ -45,9 +45,14 @@ record Roster(
     ControlPlanePoll levels(long startNanos) {
         SortedMap<String, Optional<Level>> levels = new TreeMap<>();
         List<String> holders = new ArrayList<>();
-        for (Peer voter : voters.values()) {
+        for (var each : voters.entrySet()) {
+            Peer voter = each.getValue();
             Optional<IdentifyResponse> self = Optional.ofNullable(running.get(voter));
-            levels.put(voter.id(), self.map(known -> Level.ofWire(known.getLevel())));
+            // One whose disk hangs still responds to the poll.
+            boolean replicates = !silent.contains(each.getKey().replica());
+            levels.put(
+                    voter.id(),
+                    self.filter(_ -> replicates).map(known -> Level.ofWire(known.getLevel())));
             self.filter(IdentifyResponse::getHoldsLevel).ifPresent(_ -> holders.add(voter.id()));
         }
         return new ControlPlanePoll(levels, holders, startNanos);

@@ -49,6 +49,7 @@ class RosterTest {
     void aVoterThatIsSilentInRaftIsDown() {
         run("abc", "abc");
         silent.add(ReplicaId.parse("c.s"));
+        assertThat(voters("abc").levels(0).levels().get("c")).isEmpty();
 
         assertThatThrownBy(() -> voters("abc").removing("b")).hasMessageContaining("quorum");
     }
