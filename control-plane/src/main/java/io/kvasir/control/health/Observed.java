@@ -13,6 +13,9 @@ import org.pcollections.TreePSet;
 
 /// An immutable view of the reports that the leader has received since its election.
 public final class Observed {
+    /// A node whose disk has hung for this long counts as dead, so that its replicas are replaced.
+    private static final long HUNG_NANOS_MAX = Duration.ofMinutes(1).toNanos();
+
     private final long sinceNanos;
     private final TreePMap<NodeId, NodeReport> reports;
     private final TreePMap<NodeId, ClockReading> promptClocks;
@@ -187,13 +190,21 @@ public final class Observed {
     /// The time since the node's last heartbeat, or since observation began if there was none.
     public long silentNanos(NodeId node, long nowNanos) {
         @Nullable NodeReport last = reports.get(node);
-        return nowNanos - (last == null ? sinceNanos : last.atNanos());
+        return nowNanos - (last == null ? sinceNanos : lastWorkedNanos(last));
+    }
+
+    /// Heartbeats do not count while the disk hangs, unless most disks do.
+    private long lastWorkedNanos(NodeReport last) {
+        long syncNanos = 1000 * last.delays().map(NodeDelays::syncMicros).orElse(0L);
+        boolean hangs =
+                syncNanos > HUNG_NANOS_MAX && slowNodes.slow().containsKey(last.node().id());
+        return last.atNanos() - (hangs ? syncNanos : 0);
     }
 
     /// @param silenceMax the heartbeat timeout
     public NodeHealth health(NodeId node, long nowNanos, Duration silenceMax) {
         @Nullable NodeReport last = reports.get(node);
-        if (last != null && nowNanos - last.atNanos() <= silenceMax.toNanos()) {
+        if (last != null && nowNanos - lastWorkedNanos(last) <= silenceMax.toNanos()) {
             return NodeHealth.ALIVE;
         }
         return isRecent(nowNanos, silenceMax) ? NodeHealth.UNKNOWN : NodeHealth.DEAD;

@@ -25,6 +25,9 @@ public final class SlowNodes {
     /// An outlier exceeds both this delay and a multiple of the cluster's median.
     private static final long DELAY_MICROS_MIN = 25_000;
 
+    /// Neither a start nor a copy explains a sync that takes this long.
+    private static final long HUNG_MICROS = 5_000_000;
+
     private static final int MEDIAN_FACTOR = 5;
     private static final long STRAIN_MICROS_MIN = 5_000;
 
@@ -45,6 +48,7 @@ public final class SlowNodes {
     public enum Cause {
         PAUSES("pauses of its process delay requests by"),
         SYNCS("its disk syncs take"),
+        LOSS("packet loss delays"),
         RESPONSES("other nodes see its responses delayed by");
 
         private final String finding;
@@ -54,17 +58,24 @@ public final class SlowNodes {
         }
 
         private boolean isExcusedBy(NodeDelays delays) {
+            if (this == SYNCS && delays.syncMicros() > HUNG_MICROS) {
+                return false;
+            }
             return delays.uptime().compareTo(this == RESPONSES ? COMPILING : STARTING) < 0
                     || (delays.copying() && this != PAUSES);
         }
     }
 
-    /// A node's delay beside the cluster's median.
-    public record Outlier(Cause cause, long micros, long medianMicros) {
+    /// A node's measurement beside the usual one: a percentage of pings for `LOSS`, and otherwise
+    /// milliseconds.
+    public record Outlier(Cause cause, long value, long usual) {
         /// A clause for operators.
         public String describe() {
-            return "%s %d ms (the median of all nodes is %d ms)"
-                    .formatted(cause.finding, micros / 1000, medianMicros / 1000);
+            return cause == Cause.LOSS
+                    ? "%s %d%% of its pings (%d%% between other nodes)"
+                            .formatted(cause.finding, value, usual)
+                    : "%s %d ms (the median of all nodes is %d ms)"
+                            .formatted(cause.finding, value, usual);
         }
     }
 
@@ -191,13 +202,16 @@ public final class SlowNodes {
         switch (cause) {
             case PAUSES -> all.forEach((node, own) -> delays.put(node, own.pauseMicros()));
             case SYNCS -> all.forEach((node, own) -> delays.put(node, own.syncMicros()));
+            case LOSS -> {
+                return PacketLoss.outliers(all);
+            }
             case RESPONSES -> delays.putAll(seenByPeers(all));
         }
         long median = median(delays.values());
         Map<NodeId, Outlier> outliers = new HashMap<>();
         delays.forEach((node, micros) -> {
             if (isOutlier(micros, median)) {
-                outliers.put(node, new Outlier(cause, micros, median));
+                outliers.put(node, new Outlier(cause, micros / 1000, median / 1000));
             }
         });
         return outliers;

@@ -64,11 +64,18 @@ final class NodeReports {
     private static NodeDelays fromWire(io.kvasir.proto.internal.v1.NodeDelays wire) {
         Map<NodeId, Long> peers = new HashMap<>();
         wire.getPeerMicrosMap().forEach((peer, micros) -> peers.put(new NodeId(peer), micros));
+        Map<NodeId, NodeDelays.Pings> pings = new HashMap<>();
+        wire.getPeerPingsMap()
+                .forEach((peer, counts) ->
+                        pings.put(
+                                new NodeId(peer),
+                                new NodeDelays.Pings(counts.getSent(), counts.getLost())));
         return new NodeDelays(
                 wire.getSyncMicros(),
                 wire.getPauseMicros(),
                 wire.getRequestMicros(),
                 peers,
+                pings,
                 Duration.ofMillis(wire.getUptimeMs()),
                 wire.getCopying(),
                 wire.getStopping(),

@@ -56,7 +56,16 @@ class EventLogTest {
 
     private void heartbeat(long second, long uptime) {
         var delays =
-                new NodeDelays(0, 0, 0, Map.of(), Duration.ofSeconds(uptime), false, false, false);
+                new NodeDelays(
+                        0,
+                        0,
+                        0,
+                        Map.of(),
+                        Map.of(),
+                        Duration.ofSeconds(uptime),
+                        false,
+                        false,
+                        false);
         observed =
                 observed.with(
                         NodeReport.of(NODE, second * SECOND, List.of(), NodeCapacity.UNKNOWN)

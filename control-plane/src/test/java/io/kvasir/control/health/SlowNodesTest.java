@@ -11,8 +11,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.function.ToDoubleBiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SlowNodesTest {
     private static final long SLOW = 100_000;
@@ -22,10 +26,12 @@ class SlowNodesTest {
     private Observed observed = Observed.since(0);
     private long nowNanos = Duration.ofHours(1).toNanos();
     private boolean avoidsSlow = true;
+    private final Random random = new Random(1);
 
     private static final class Machine {
         final NodeId id;
         final Map<NodeId, Long> sees = new HashMap<>();
+        final Map<NodeId, NodeDelays.Pings> pings = new HashMap<>();
         long sync = 1_000;
         long pause;
         long request = 2_000;
@@ -44,7 +50,7 @@ class SlowNodesTest {
             return NodeReport.of(node, atNanos, List.of(), NodeCapacity.UNKNOWN)
                     .withDelays(
                             new NodeDelays(
-                                    sync, pause, request, sees, uptime, copying, stopping,
+                                    sync, pause, request, sees, pings, uptime, copying, stopping,
                                     avoided));
         }
     }
@@ -152,6 +158,70 @@ class SlowNodesTest {
         assertThat(after(1)).containsExactly("n1");
         machines.get(2).silent = true;
         assertThat(after(6)).isEmpty();
+    }
+
+    /// Each machine pings up to four successors, and loses the given share of the pings.
+    private void lose(ToDoubleBiFunction<Integer, Integer> share) {
+        int peers = Math.min(4, machines.size() - 1);
+        int sent = 800 / peers;
+        for (int from = 0; from < machines.size(); from++) {
+            for (int step = 1; step <= peers; step++) {
+                int to = (from + step) % machines.size();
+                double rate = share.applyAsDouble(Math.min(from, to), Math.max(from, to));
+                long lost = random.doubles(sent).filter(each -> each < rate).count();
+                machines.get(from).pings.put(machines.get(to).id, new NodeDelays.Pings(sent, lost));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5, 12})
+    void avoidsLossyNodesAndNotTheirPeers(int nodes) {
+        Machine first = firstOf(nodes);
+        int lossy = nodes == 3 ? 1 : 2;
+        lose((lower, _) -> lower < lossy ? 0.03 : 0);
+        assertThat(after(4)).isEqualTo(List.of("n0", "n1").subList(0, lossy));
+        assertThat(observed.slowNodes().slow().get(first.id).describe())
+                .matches("packet loss delays .% of its pings .0% between other nodes.");
+        lose((_, _) -> 0);
+        assertThat(after(30)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 6, 9})
+    void blamesNoNodeForLossEverywhereOrBetweenRegionsOrOnOnePath(int nodes) {
+        firstOf(nodes);
+        for (double rate : new double[] {0.001, 0.03, 0.1}) {
+            for (int i = 0; i < 20; i++) {
+                lose((_, _) -> rate);
+                assertThat(after(5)).as("everywhere").isEmpty();
+                lose((one, other) -> one % 3 == other % 3 ? 0 : rate);
+                assertThat(after(5)).as("between interleaved regions").isEmpty();
+                lose((one, other) -> 3 * one / nodes == 3 * other / nodes ? 0 : rate);
+                assertThat(after(5)).as("between regions").isEmpty();
+                lose((_, higher) -> higher == 1 ? rate : 0);
+                assertThat(after(5)).as("on one path").isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void aHungDiskHasNoExcuseAndCountsAsDeadAfterAMinuteUnlessMostHang() {
+        Machine first = firstOf(3);
+        machines.forEach(each -> each.sync = 61_000_000);
+        assertThat(after(10)).isEmpty();
+        assertThat(observed.health(first.id, nowNanos, SILENCE_MAX)).isEqualTo(NodeHealth.ALIVE);
+
+        machines.forEach(each -> each.sync = 1_000);
+        first.copying = true;
+        first.sync = 6_000_000;
+        assertThat(after(4)).containsExactly("n0");
+        assertThat(observed.health(first.id, nowNanos, SILENCE_MAX)).isEqualTo(NodeHealth.ALIVE);
+
+        first.sync = 61_000_000;
+        after(1);
+        assertThat(observed.health(first.id, nowNanos, SILENCE_MAX)).isEqualTo(NodeHealth.DEAD);
+        assertThat(observed.silentNanos(first.id, nowNanos)).isEqualTo(61_000_000_000L);
     }
 
     @Test

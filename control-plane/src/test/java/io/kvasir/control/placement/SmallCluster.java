@@ -264,7 +264,8 @@ final class SmallCluster {
 
     private NodeDelays delays(NodeId node) {
         long syncMicros = slow.equals(Optional.of(node)) ? 100_000 : 1_000;
-        return new NodeDelays(syncMicros, 0, 0, Map.of(), Duration.ofHours(1), false, false, false);
+        return new NodeDelays(
+                syncMicros, 0, 0, Map.of(), Map.of(), Duration.ofHours(1), false, false, false);
     }
 
     private NodeId leader(PartitionEntry entry) {

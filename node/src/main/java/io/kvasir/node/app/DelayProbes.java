@@ -3,16 +3,18 @@ package io.kvasir.node.app;
 import io.grpc.Status;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.NodeDelays;
+import io.kvasir.proto.internal.v1.PingCounts;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +27,9 @@ final class DelayProbes {
     static final Duration SYNC_PAUSE = Duration.ofMillis(500);
     static final Duration PING_PAUSE = Duration.ofMillis(250);
 
+    /// The pause between additional pings, which measure a suspected loss within seconds.
+    static final Duration FAST_PING_PAUSE = Duration.ofMillis(50);
+
     /// The number of peers that get one ping in each second.
     static final int PEERS_MAX = 4;
 
@@ -36,6 +41,12 @@ final class DelayProbes {
     /// count as distance.
     private static final long DRIFT_NANOS = 100_000;
 
+    /// TCP retransmits after at least 200 ms.
+    private static final long RETRANSMITTED_NANOS = Duration.ofMillis(180).toNanos();
+
+    private static final long LOSS_WINDOW_NANOS = Duration.ofSeconds(20).toNanos();
+    private static final long SUSPICION_NANOS = Duration.ofSeconds(10).toNanos();
+
     private final LongSupplier nanos;
     private final Map<NodeId, Peer> peers = new HashMap<>();
     private final Mean pauses = new Mean();
@@ -44,6 +55,14 @@ final class DelayProbes {
     private long tickedNanos;
     private @Nullable Long syncingSinceNanos;
     private int pings;
+    private @Nullable Long lostNanos;
+
+    /// A connection to each peer.
+    interface Connections {
+        CompletableFuture<Status> ping(NodeId peer);
+    }
+
+    private record Pair(long endedNanos, boolean lost) {}
 
     /// A weighted mean over the last completed window of about a second.
     private static final class Mean {
@@ -66,6 +85,9 @@ final class DelayProbes {
 
     private static final class Peer {
         final Mean excess = new Mean();
+        final Deque<Pair> pairs = new ArrayDeque<>();
+        boolean connected;
+        boolean waiting;
         long bestNanos = Long.MAX_VALUE - DRIFT_NANOS;
         @Nullable Long unreachableNanos;
     }
@@ -115,7 +137,9 @@ final class DelayProbes {
 
     /// Pings the next of the peers, without waiting. A peer that is down is not slow, and is left
     /// alone for a while.
-    void ping(List<NodeId> watched, Function<NodeId, CompletableFuture<Status>> ping) {
+    ///
+    /// Two pings leave together. Distance, load and pauses delay both, but a lost packet only one.
+    void ping(List<NodeId> watched, Connections first, Connections second) {
         long begun = nanos.getAsLong();
         NodeId node;
         Peer peer;
@@ -126,22 +150,47 @@ final class DelayProbes {
             }
             node = watched.get(Math.floorMod(pings++, watched.size()));
             peer = peers.computeIfAbsent(node, _ -> new Peer());
-            if (peer.unreachableNanos != null
-                    && begun - peer.unreachableNanos < UNREACHABLE_NANOS) {
+            // Another ping would make TCP retransmit early, and hide the loss.
+            if (peer.waiting
+                    || (peer.unreachableNanos != null
+                            && begun - peer.unreachableNanos < UNREACHABLE_NANOS)) {
                 return;
             }
+            peer.waiting = true;
         }
-        var _ = ping.apply(node).thenAccept(status -> pinged(peer, status, begun));
+        var one = first.ping(node).thenApply(status -> roundTrip(status, begun));
+        var other = second.ping(node).thenApply(status -> roundTrip(status, begun));
+        var _ = one.thenAcceptBoth(other, (a, b) -> pinged(peer, Math.min(a, b), Math.max(a, b)));
     }
 
-    private synchronized void pinged(Peer peer, Status status, long begunNanos) {
-        long now = nanos.getAsLong();
+    /// @return negative if the peer is down
+    private long roundTrip(Status status, long begunNanos) {
         boolean isUp = status.isOk() || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-        peer.unreachableNanos = isUp ? null : now;
-        if (isUp) {
-            peer.bestNanos = Math.min(now - begunNanos, peer.bestNanos + DRIFT_NANOS);
-            peer.excess.add(now - begunNanos - peer.bestNanos, 1, now);
+        return isUp ? nanos.getAsLong() - begunNanos : -1;
+    }
+
+    private synchronized void pinged(Peer peer, long fasterNanos, long slowerNanos) {
+        long now = nanos.getAsLong();
+        boolean lost = peer.connected && slowerNanos - fasterNanos > RETRANSMITTED_NANOS;
+        peer.waiting = false;
+        peer.connected = fasterNanos >= 0;
+        peer.unreachableNanos = peer.connected ? null : now;
+        if (peer.connected) {
+            peer.bestNanos = Math.min(fasterNanos, peer.bestNanos + DRIFT_NANOS);
+            peer.excess.add(fasterNanos - peer.bestNanos, 1, now);
+            peer.pairs.addLast(new Pair(now, lost));
+            while (now - peer.pairs.getFirst().endedNanos() > LOSS_WINDOW_NANOS) {
+                peer.pairs.removeFirst();
+            }
+            if (lost) {
+                lostNanos = now;
+            }
         }
+    }
+
+    /// Whether a ping was lost recently.
+    synchronized boolean suspectsLoss() {
+        return lostNanos != null && nanos.getAsLong() - lostNanos < SUSPICION_NANOS;
     }
 
     /// The mean time of a sync, or the age of one that hangs.
@@ -169,6 +218,12 @@ final class DelayProbes {
         peers.forEach((node, peer) -> {
             if (peer.unreachableNanos == null) {
                 report.putPeerMicros(node.value(), peer.excess.last / 1000);
+                report.putPeerPings(
+                        node.value(),
+                        PingCounts.newBuilder()
+                                .setSent(2 * peer.pairs.size())
+                                .setLost((int) peer.pairs.stream().filter(Pair::lost).count())
+                                .build());
             }
         });
         return report;

@@ -312,10 +312,25 @@ public final class StorageNode implements AutoCloseable {
 
     private void startProbes(Path syncFile) {
         threads.every(threads.loop("pause-probe-"), DelayProbes.TICK, probes::tick);
+        var second =
+                parts.add(
+                        new GrpcLeaderReadIndex(
+                                this::addressOf, membership.cluster(), tls.credentials()));
+        Runnable ping =
+                () ->
+                        probes.ping(
+                                assignments.peers(id(), DelayProbes.PEERS_MAX),
+                                leaders::ping,
+                                second::ping);
+        ScheduledExecutorService pinging = threads.loop("ping-");
+        var fast = new OnDemandLoop(pinging, DelayProbes.FAST_PING_PAUSE, threads.guarded(ping));
         threads.every(
-                threads.loop("ping-"),
+                pinging,
                 DelayProbes.PING_PAUSE,
-                () -> probes.ping(assignments.peers(id(), DelayProbes.PEERS_MAX), leaders::ping));
+                () -> {
+                    ping.run();
+                    fast.runIf(probes.suspectsLoss());
+                });
         threads.every(
                 threads.loop("sync-probe-"), DelayProbes.SYNC_PAUSE, () -> probes.sync(syncFile));
     }

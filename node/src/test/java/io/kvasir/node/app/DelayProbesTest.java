@@ -22,16 +22,24 @@ class DelayProbesTest {
         return probes.report().getPauseMicros() / 1000;
     }
 
+    private void pair(long roundTripMs, long secondLaterMs, Status status) {
+        probes.ping(
+                List.of(new NodeId("b")),
+                _ -> {
+                    pings++;
+                    nowMs += roundTripMs;
+                    return CompletableFuture.completedFuture(status);
+                },
+                _ -> {
+                    nowMs += secondLaterMs;
+                    return CompletableFuture.completedFuture(status);
+                });
+    }
+
     private Map<String, Long> peersAfter(int count, long roundTripMs, Status status) {
         for (int i = 0; i < count; i++) {
             nowMs += DelayProbes.PING_PAUSE.toMillis();
-            probes.ping(
-                    List.of(new NodeId("b")),
-                    _ -> {
-                        pings++;
-                        nowMs += roundTripMs;
-                        return CompletableFuture.completedFuture(status);
-                    });
+            pair(roundTripMs, 0, status);
         }
         return probes.report().getPeerMicrosMap();
     }
@@ -70,6 +78,22 @@ class DelayProbesTest {
         assertThat(peersAfter(10, 150, Status.OK)).containsEntry("b", 0L);
         assertThat(peersAfter(10, 250, Status.OK).get("b")).isBetween(98_000L, 100_000L);
         assertThat(peersAfter(1_000, 250, Status.OK)).containsEntry("b", 0L);
+    }
+
+    @Test
+    void onlyADelayOfOnePingOfAPairIsALoss() {
+        pair(1, 500, Status.OK);
+        pair(700, 50, Status.OK);
+        assertThat(probes.suspectsLoss()).as("after connecting, and a pause").isFalse();
+
+        pair(1, 204, Status.OK);
+        assertThat(probes.suspectsLoss()).isTrue();
+        assertThat(probes.report().getPeerPingsOrThrow("b").getSent()).isEqualTo(6);
+        assertThat(probes.report().getPeerPingsOrThrow("b").getLost()).isOne();
+
+        peersAfter(81, 1, Status.OK);
+        assertThat(probes.suspectsLoss()).isFalse();
+        assertThat(probes.report().getPeerPingsOrThrow("b").getLost()).isZero();
     }
 
     @Test

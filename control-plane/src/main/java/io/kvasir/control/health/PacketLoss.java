@@ -1,0 +1,79 @@
+package io.kvasir.control.health;
+
+import io.kvasir.control.health.NodeDelays.Pings;
+import io.kvasir.control.health.SlowNodes.Cause;
+import io.kvasir.control.health.SlowNodes.Outlier;
+import io.kvasir.model.cluster.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The rule that attributes lost pings to a node (decision 50). A ping does not show which end lost
+/// it, so a node is lossy if most of its paths are, and those between other nodes are not.
+final class PacketLoss {
+    /// Below this rate, loss does not reach the 99th percentile.
+    private static final double RATE_MIN = 0.01;
+
+    private static final int LOST_MIN = 6;
+    private static final int USUAL_FACTOR = 6;
+
+    private PacketLoss() {}
+
+    static Map<NodeId, Outlier> outliers(Map<NodeId, NodeDelays> all) {
+        Map<Set<NodeId>, Pings> paths = new HashMap<>();
+        all.forEach((node, own) ->
+                own.peerPings()
+                        .forEach((peer, pings) -> {
+                            if (all.containsKey(peer) && !peer.equals(node) && pings.sent() > 0) {
+                                paths.merge(Set.of(node, peer), pings, Pings::plus);
+                            }
+                        }));
+        Map<NodeId, List<Pings>> byNode = new HashMap<>();
+        paths.forEach((ends, pings) ->
+                ends.forEach(
+                        node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(pings)));
+        Map<NodeId, Outlier> outliers = new HashMap<>();
+        byNode.forEach((node, own) ->
+                judge(node, own, paths).ifPresent(found -> outliers.put(node, found)));
+        return outliers;
+    }
+
+    private static Optional<Outlier> judge(
+            NodeId node, List<Pings> own, Map<Set<NodeId>, Pings> paths) {
+        // Its worst path may lead to the node that is at fault.
+        Pings seen = best(own, own.size() - 1);
+        if (seen.lost() < LOST_MIN
+                || seen.lossRate() < RATE_MIN
+                || 2 * own.stream().filter(path -> path.lossRate() > seen.lossRate() / 3).count()
+                        <= own.size()) {
+            return Optional.empty();
+        }
+        List<Pings> others =
+                paths.entrySet().stream()
+                        .filter(path -> !path.getKey().contains(node))
+                        .map(Map.Entry::getValue)
+                        .toList();
+        Pings usual = best(others, (others.size() + 1) / 2);
+        // Assumes one more loss, because a few pings without any prove little.
+        return seen.lossRate() > USUAL_FACTOR * usual.plus(new Pings(1, 1)).lossRate()
+                ? Optional.of(new Outlier(Cause.LOSS, percent(seen), percent(usual)))
+                : Optional.empty();
+    }
+
+    private static Pings best(List<Pings> paths, int count) {
+        return paths.stream()
+                .sorted(
+                        Comparator.comparingDouble(Pings::lossRate)
+                                .thenComparingLong(path -> -path.sent()))
+                .limit(count)
+                .reduce(Pings.NONE, Pings::plus);
+    }
+
+    private static long percent(Pings pings) {
+        return Math.round(100 * pings.lossRate());
+    }
+}
