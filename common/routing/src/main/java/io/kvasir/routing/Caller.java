@@ -9,12 +9,24 @@ import java.util.function.BooleanSupplier;
 /// @param operation the API name, such as `GetItem`
 /// @param isGone whether the client has disconnected or canceled, so that a request that has not
 ///   started can be dropped
+/// @param tableId the only table that single-table requests may reach; empty for whichever has the
+///   name
 public record Caller(
         String principal,
         String operation,
         Deadline deadline,
         Guard guard,
-        BooleanSupplier isGone) {
+        BooleanSupplier isGone,
+        String tableId) {
+    public Caller(
+            String principal,
+            String operation,
+            Deadline deadline,
+            Guard guard,
+            BooleanSupplier isGone) {
+        this(principal, operation, deadline, guard, isGone, "");
+    }
+
     public Caller(String principal, String operation, Deadline deadline, Guard guard) {
         this(principal, operation, deadline, guard, () -> false);
     }
@@ -24,15 +36,19 @@ public record Caller(
     }
 
     public Caller withDeadline(Deadline other) {
-        return new Caller(principal, operation, other, guard, isGone);
+        return new Caller(principal, operation, other, guard, isGone, tableId);
     }
 
     public Caller withGuard(Guard other) {
-        return new Caller(principal, operation, deadline, other, isGone);
+        return new Caller(principal, operation, deadline, other, isGone, tableId);
     }
 
     public Caller goneWhen(BooleanSupplier condition) {
-        return new Caller(principal, operation, deadline, guard, condition);
+        return new Caller(principal, operation, deadline, guard, condition, tableId);
+    }
+
+    public Caller boundTo(String id) {
+        return new Caller(principal, operation, deadline, guard, isGone, id);
     }
 
     /// For logs.

@@ -96,7 +96,7 @@ final class RoutedDataPlane implements DataPlane {
     public <R> CompletableFuture<R> execute(DataRequest<R> request, Caller caller) {
         CompletableFuture<R> reply;
         try {
-            reply = (CompletableFuture<R>) route(request, caller.deadline());
+            reply = (CompletableFuture<R>) route(request, caller);
         } catch (RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         }
@@ -104,31 +104,30 @@ final class RoutedDataPlane implements DataPlane {
                 thrown -> CompletableFuture.failedFuture(asFailure(thrown)));
     }
 
-    private CompletableFuture<?> route(DataRequest<?> request, Deadline deadline) {
+    private CompletableFuture<?> route(DataRequest<?> request, Caller caller) {
+        Deadline deadline = caller.deadline();
         return switch (request) {
-            case GetItem get ->
-                    withTable(get.table(), deadline, table -> get(table, get, deadline));
+            case GetItem get -> withTable(get.table(), caller, table -> get(table, get, deadline));
             case PutItem put ->
                     withTable(
                             put.table(),
-                            deadline,
+                            caller,
                             table -> write(preparation.put(table, put), deadline));
             case UpdateItem update ->
                     withTable(
                             update.table(),
-                            deadline,
+                            caller,
                             table -> write(preparation.update(table, update), deadline));
             case DeleteItem delete ->
                     withTable(
                             delete.table(),
-                            deadline,
+                            caller,
                             table -> write(preparation.delete(table, delete), deadline));
             case Query query ->
-                    withTable(query.table(), deadline, table -> query(table, query, deadline));
-            case Scan scan ->
-                    withTable(scan.table(), deadline, table -> scan(table, scan, deadline));
+                    withTable(query.table(), caller, table -> query(table, query, deadline));
+            case Scan scan -> withTable(scan.table(), caller, table -> scan(table, scan, deadline));
             case SearchVectors search ->
-                    withTable(search.table(), deadline, table -> search(table, search, deadline));
+                    withTable(search.table(), caller, table -> search(table, search, deadline));
             case BatchGet batch -> batches.get(batch, deadline);
             case BatchWrite batch -> batches.write(batch, deadline);
             case TransactGet transaction -> transactions.get(transaction, deadline);
@@ -304,7 +303,18 @@ final class RoutedDataPlane implements DataPlane {
     }
 
     private <T> CompletableFuture<T> withTable(
-            TableName name, Deadline deadline, Function<Table, CompletableFuture<T>> request) {
+            TableName name, Caller caller, Function<Table, CompletableFuture<T>> unbound) {
+        Deadline deadline = caller.deadline();
+        Function<Table, CompletableFuture<T>> request =
+                caller.tableId().isEmpty()
+                        ? unbound
+                        : table ->
+                                table.id().equals(caller.tableId())
+                                        ? unbound.apply(table)
+                                        : CompletableFuture.failedFuture(
+                                                new RequestFailedException(
+                                                        ErrorCode.TABLE_NOT_FOUND,
+                                                        "another table now has the name " + name));
         return catalog.serving(name, deadline)
                 .thenCompose(table ->
                         request.apply(table)

@@ -186,8 +186,18 @@ class MapWatchTest {
                             Table.State.ACTIVE,
                             old.createdAt()));
             core.cache().update(cluster.update(4));
-            DataPlane.await(core.data().put(into(old.name()), within(5_000)));
+            assertThat(
+                            failure(
+                                            core.data()
+                                                    .put(
+                                                            into(old.name()),
+                                                            within(5_000).boundTo(old.id())))
+                                    .code())
+                    .as("a caller that is bound to the old table")
+                    .isEqualTo(ErrorCode.TABLE_NOT_FOUND);
             core.cache().update(cluster.update(5));
+            DataPlane.await(core.data().put(into(old.name()), within(5_000)));
+            core.cache().update(cluster.update(6));
             assertThat(DataPlane.await(core.data().get(read("a"), within(5_000))).item())
                     .isPresent();
         }
