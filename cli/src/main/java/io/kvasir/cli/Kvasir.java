@@ -2,6 +2,7 @@ package io.kvasir.cli;
 
 import io.kvasir.cli.backup.BackupCommand;
 import io.kvasir.cli.backup.RestoreCommand;
+import io.kvasir.cli.bulk.BulkCommand;
 import io.kvasir.cli.certificate.CertificatesCommand;
 import io.kvasir.cli.cluster.ClusterCommand;
 import io.kvasir.cli.cluster.OperationsCommand;
@@ -82,6 +83,7 @@ public final class Kvasir {
         COMMANDS.put("operations", OperationsCommand.class);
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("export", ExportCommand.class);
+        COMMANDS.put("bulk", BulkCommand.class);
         COMMANDS.put("rehearse", TrainingRunCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("help", HelpCommand.class);

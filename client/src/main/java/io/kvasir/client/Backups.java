@@ -201,7 +201,7 @@ public final class Backups {
                 request.getApply() ? Kind.WRITE : Kind.READ);
     }
 
-    private static <T> T poll(Supplier<T> describe, Predicate<T> isRunning, Consumer<T> progress) {
+    static <T> T poll(Supplier<T> describe, Predicate<T> isRunning, Consumer<T> progress) {
         for (long pause = POLL_MILLIS_MIN; ; pause = Math.min(2 * pause, POLL_MILLIS_MAX)) {
             T state = describe.get();
             progress.accept(state);
@@ -212,7 +212,7 @@ public final class Backups {
         }
     }
 
-    private static KvasirException failed(String message) {
+    static KvasirException failed(String message) {
         return KvasirException.of(RequestFailure.of(ErrorCode.PRECONDITION_FAILED, message));
     }
 }

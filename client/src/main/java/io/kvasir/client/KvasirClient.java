@@ -343,6 +343,11 @@ public final class KvasirClient implements AutoCloseable {
         return new Backups(calls());
     }
 
+    /// Returns the API for bulk deletes on the server.
+    public BulkOperations bulk() {
+        return new BulkOperations(calls());
+    }
+
     /// Returns the API for a table's replicas in other regions.
     public TableReplicas replicas(String table) {
         return new TableReplicas(calls(), table);

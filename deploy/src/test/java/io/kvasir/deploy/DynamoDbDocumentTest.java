@@ -47,6 +47,7 @@ class DynamoDbDocumentTest {
                                     null,
                                     _ -> 1),
                             null,
+                            null,
                             null),
                     TableArn.DEFAULT,
                     Duration.ofSeconds(1),

@@ -18,18 +18,29 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/// A wait for backups or restores. It polls them in turns, so that it shows each error at once.
-record JobWait<T>(Screen screen, UnaryOperator<T> describe, Function<T, JobWait.Status> status) {
+/// A wait for backups, restores or bulk operations. It polls them in turns, so that it shows each
+/// error at once.
+///
+/// @param command shows the jobs later
+public record JobWait<T>(
+        Screen screen,
+        UnaryOperator<T> describe,
+        Function<T, JobWait.Status> status,
+        String command) {
     private static final Duration ROUND = Duration.ofMillis(200);
     private static final int POLLS_PER_ROUND_MAX = 20;
     private static final long FRACTION_STEPS = 1_000_000;
 
-    record Status(String job, boolean isRunning, CopyProgress progress, String error) {}
+    JobWait(Screen screen, UnaryOperator<T> describe, Function<T, JobWait.Status> status) {
+        this(screen, describe, status, "kvasir backup list, or table describe");
+    }
+
+    public record Status(String job, boolean isRunning, CopyProgress progress, String error) {}
 
     /// Returns the jobs' last states.
     ///
     /// @param givesUp ends the wait early
-    List<T> forAll(List<T> started, BooleanSupplier givesUp)
+    public List<T> forAll(List<T> started, BooleanSupplier givesUp)
             throws IOException, InterruptedException {
         List<T> jobs = new CopyOnWriteArrayList<>(started);
         long start = System.nanoTime();
@@ -37,7 +48,7 @@ record JobWait<T>(Screen screen, UnaryOperator<T> describe, Function<T, JobWait.
             return ProgressDisplay.during(
                     screen, () -> sum(jobs, start), () -> poll(jobs, givesUp));
         } catch (KvasirException e) {
-            screen.warn("the work may still complete; see: kvasir backup list, or table describe");
+            screen.warn("the work may still complete; see: " + command);
             throw e;
         }
     }

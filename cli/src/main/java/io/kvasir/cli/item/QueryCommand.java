@@ -8,6 +8,7 @@ import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.Paging;
 import io.kvasir.cli.option.PlaceholderOptions;
+import io.kvasir.cli.option.SortKeyOptions;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PageResult;
@@ -43,33 +44,7 @@ public final class QueryCommand implements Callable<Integer> {
     @Mixin private CapacityOption consumption;
     @Mixin private IndexOption order;
 
-    @Option(names = "--eq", paramLabel = "VALUE", description = "Sort key = VALUE.")
-    private @Nullable String equalTo;
-
-    @Option(names = "--lt", paramLabel = "VALUE", description = "Sort key < VALUE.")
-    private @Nullable String below;
-
-    @Option(names = "--le", paramLabel = "VALUE", description = "Sort key <= VALUE.")
-    private @Nullable String atMost;
-
-    @Option(names = "--gt", paramLabel = "VALUE", description = "Sort key > VALUE.")
-    private @Nullable String above;
-
-    @Option(names = "--ge", paramLabel = "VALUE", description = "Sort key >= VALUE.")
-    private @Nullable String atLeast;
-
-    @Option(
-            names = "--begins-with",
-            paramLabel = "VALUE",
-            description = "Sort key begins with VALUE.")
-    private @Nullable String prefix;
-
-    @Option(
-            names = "--between",
-            arity = "2",
-            paramLabel = "VALUE",
-            description = "Sort key between the two values, inclusive.")
-    private List<String> between = List.of();
+    @Mixin private SortKeyOptions sortKey;
 
     @Option(names = "--backward", description = "Return items in descending sort key order.")
     private boolean backward;
@@ -96,7 +71,7 @@ public final class QueryCommand implements Callable<Integer> {
             TableDescription description = client.describeTable(table);
             KeySchema schema = order.schema(description);
             KeyText keys = new KeyText(schema, screen);
-            Query query = sorted(ofPartition(order.partitionKey(description)), keys);
+            Query query = sortKey.apply(ofPartition(order.partitionKey(description)), keys);
             query = reading.apply(paging.apply(query, placeholders));
             List<String> first = new ArrayList<>(List.of(schema.partitionKey().name()));
             schema.sortKey().map(KeyAttribute::name).ifPresent(first::add);
@@ -147,40 +122,5 @@ public final class QueryCommand implements Callable<Integer> {
         }
         Query whole = Objects.requireNonNull(query, "the key must have at least one attribute");
         return order.index().map(whole::index).orElse(whole);
-    }
-
-    private Query sorted(Query query, KeyText keys) {
-        List<Query> given = new ArrayList<>();
-        addCompared(given, query, keys, "=", equalTo);
-        addCompared(given, query, keys, "<", below);
-        addCompared(given, query, keys, "<=", atMost);
-        addCompared(given, query, keys, ">", above);
-        addCompared(given, query, keys, ">=", atLeast);
-        if (prefix != null) {
-            given.add(query.sortKeyBeginsWith(name(keys), keys.sortKey(prefix)));
-        }
-        if (!between.isEmpty()) {
-            given.add(
-                    query.sortKeyBetween(
-                            name(keys),
-                            keys.sortKey(between.get(0)),
-                            keys.sortKey(between.get(1))));
-        }
-        if (given.size() > 1) {
-            throw new InvalidArgumentException(
-                    "a query takes one condition on the sort key; for a range use --between");
-        }
-        return given.isEmpty() ? query : given.getFirst();
-    }
-
-    private static void addCompared(
-            List<Query> given, Query query, KeyText keys, String operator, @Nullable String value) {
-        if (value != null) {
-            given.add(query.sortKey(name(keys), operator, keys.sortKey(value)));
-        }
-    }
-
-    private static String name(KeyText keys) {
-        return keys.sortKeyAttribute().name();
     }
 }

@@ -16,6 +16,8 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.table.ResourcePolicy;
+import io.kvasir.proto.internal.v1.BulkOwner;
+import io.kvasir.router.http.RemoteEnd;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
 import java.time.Duration;
@@ -99,7 +101,8 @@ public final class AccessControl {
                 principals.map(known ->
                         known.owner(accessKeyId)
                                 .orElseThrow(() -> invalidKey(origin, accessKeyId)));
-        return new RequestGuard(this, origin, accessKeyId, user, returnedCapacity);
+        return new RequestGuard(
+                this, origin, accessKeyId, user, Optional.empty(), returnedCapacity);
     }
 
     /// Begins a request whose access key is verified, and may be that of a session.
@@ -132,7 +135,47 @@ public final class AccessControl {
                     : new RequestFailedException(e.code(), e.getMessage());
         }
         User user = new User(session.identity(), List.of());
-        return new RequestGuard(this, origin, accessKeyId, Optional.of(user), returnedCapacity);
+        return new RequestGuard(
+                this,
+                origin,
+                accessKeyId,
+                Optional.of(user),
+                Optional.of(session),
+                returnedCapacity);
+    }
+
+    /// Begins a step of a job, under the current policies of the caller who started it.
+    ///
+    /// @throws RequestFailedException if the caller's key or role is revoked
+    RequestGuard resume(BulkOwner owner) {
+        Origin origin =
+                new Origin(
+                        owner.getApi(),
+                        "BulkOperation",
+                        new RemoteEnd(owner.getAddress(), owner.getSecure()));
+        String key = owner.getAccessKeyId();
+        if (owner.getSessionClaims().isEmpty()) {
+            return begin(origin, key, owner.getReturnedCapacity());
+        }
+        try {
+            User user =
+                    new User(
+                            principals
+                                    .orElseThrow()
+                                    .users()
+                                    .sessions()
+                                    .resume(key, owner.getSessionClaims()),
+                            List.of());
+            return new RequestGuard(
+                    this,
+                    origin,
+                    key,
+                    Optional.of(user),
+                    Optional.empty(),
+                    owner.getReturnedCapacity());
+        } catch (TokenException e) {
+            throw new RequestFailedException(e.code(), e.getMessage());
+        }
     }
 
     /// Begins a gRPC request, which always returns its consumed capacity.

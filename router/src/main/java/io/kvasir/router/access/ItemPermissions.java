@@ -160,6 +160,7 @@ final class ItemPermissions {
             case "PartiQLSelect" ->
                     keyed.with(ConditionKey.SELECT, whole)
                             .with(ConditionKey.FULL_TABLE_SCAN, Boolean.toString(keys.isEmpty()));
+            case "BulkPutItems" -> write;
             case "ConditionCheckItem" -> write.with(ConditionKey.SELECT, selection(true, false));
             default -> permission.auditKind() == AuditEvent.Kind.WRITE ? write : permission;
         };

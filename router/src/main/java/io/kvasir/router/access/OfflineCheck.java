@@ -49,7 +49,7 @@ public record OfflineCheck(
         }
         return Stream.concat(
                         ImpliedPermission.of(permission, Stream::empty).stream(),
-                        notDenied(name, new Resource(named.table(), ""))
+                        notDenied(name, new Resource(named.table(), ""), keys)
                                 .map(each -> new ImpliedPermission(each, Need.NOT_DENIED)))
                 .flatMap(implied -> violation(implied, named).stream())
                 .findFirst()
@@ -93,7 +93,10 @@ public record OfflineCheck(
         Resource listed = named.equals(Resource.ACCOUNT) ? Resource.TABLES : named;
         boolean isTable = listed.path().isEmpty();
         return switch (action) {
-            case "ListTables" -> Resource.TABLES;
+            case "StartBulkOperation", "ListBulkOperations" -> Resource.BULK_OPERATIONS;
+case "DescribeBulkOperation", "CancelBulkOperation" -> named.path().startsWith("arn:") ? named : Resource.BULK_OPERATIONS;
+case "BulkDeleteItems" -> throw new InvalidArgumentException("only a Deny of BulkDeleteItems has an effect; name DeleteItem");
+case "ListTables" -> Resource.TABLES;
             case "ListBackups",
                     "ListExports",
                     "ListImports",
@@ -124,14 +127,15 @@ public record OfflineCheck(
         };
     }
 
-    private static Stream<Permission> notDenied(String action, Resource table) {
+    private static Stream<Permission> notDenied(String action, Resource table, List<String> keys) {
         return switch (action) {
             case "RestoreTableFromBackup",
                     "RestoreTableToPointInTime",
                     "ExportTableToPointInTime",
                     "CreateTableReplica" ->
                     CopyAccess.sourceReads(action, table);
-            case "ImportTable" -> CopyAccess.targetWrites(table);
+            case "BulkPutItems" -> Stream.of(ItemPermissions.plain(Permission.dynamoDb("PutItem", table), keys));
+case "ImportTable" -> CopyAccess.targetWrites(table);
             case "DescribeBackup", "DeleteBackup" -> Stream.of(Permission.dynamoDb(action, table));
             default -> Stream.empty();
         };

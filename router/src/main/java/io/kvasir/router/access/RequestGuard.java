@@ -6,6 +6,7 @@ import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.Decision;
 import io.kvasir.access.policy.Policy;
+import io.kvasir.access.role.Session;
 import io.kvasir.access.user.User;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -15,6 +16,7 @@ import io.kvasir.model.table.Index;
 import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.Guard;
@@ -44,6 +46,7 @@ public final class RequestGuard implements Guard {
     private final Origin origin;
     private final String accessKeyId;
     private final Optional<User> user;
+    private final Optional<Session> session;
     private final String returnedCapacity;
 
     private final Account account;
@@ -64,11 +67,13 @@ public final class RequestGuard implements Guard {
             Origin origin,
             String accessKeyId,
             Optional<User> user,
+            Optional<Session> session,
             String returnedCapacity) {
         this.control = control;
         this.origin = origin;
         this.accessKeyId = accessKeyId;
         this.user = user;
+        this.session = session;
         this.returnedCapacity = returnedCapacity;
         this.account = control.account;
         this.remote = Optional.empty();
@@ -82,6 +87,7 @@ public final class RequestGuard implements Guard {
         this.origin = local.origin;
         this.accessKeyId = local.accessKeyId;
         this.user = local.user;
+        this.session = local.session;
         this.returnedCapacity = local.returnedCapacity;
         this.account = account;
         this.remote = remote;
@@ -113,6 +119,22 @@ public final class RequestGuard implements Guard {
 
     public Caller caller(Deadline deadline) {
         return new Caller(accessKeyId, origin.operation(), deadline, this);
+    }
+
+    /// The caller in the form from which [AccessControl#resume] restores it.
+    BulkOwner owner() {
+        return BulkOwner.newBuilder()
+                // Callers choose their sessions' names, but not their subjects.
+                .setName(
+                        user.map(known -> known.name() + known.identity().claims().values())
+                                .orElse(""))
+                .setAccessKeyId(accessKeyId)
+                .setSessionClaims(session.map(Session::claims).orElse(""))
+                .setApi(origin.api())
+                .setAddress(origin.peer().address())
+                .setSecure(origin.peer().isSecure())
+                .setReturnedCapacity(returnedCapacity)
+                .build();
     }
 
     /// The checks for requests that copy whole tables.
@@ -342,6 +364,11 @@ public final class RequestGuard implements Guard {
         if (denial.isPresent()) {
             throw denied(permission, denial.get().message());
         }
+    }
+
+    void grantUnlessDenied(Permission permission, Optional<Table> table) {
+        requireNotDenied(permission, table);
+        trail.granted(permission, account);
     }
 
     void grant(Permission permission, Optional<Table> table) {

@@ -2,6 +2,7 @@ package io.kvasir.router.access;
 
 import io.kvasir.access.policy.Account;
 import io.kvasir.model.Limits;
+import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.ResourcePolicy;
@@ -19,6 +20,7 @@ import java.util.Optional;
 /// @param path the part of the ARN after the table name
 public record Resource(Optional<TableName> table, String path) {
     private static final String STREAM = "/stream/";
+    private static final String BULK = "bulk-operation/";
     private static final String OBJECTS = "arn:aws:s3:::";
     private static final String ALL_STREAMS = STREAM + "*";
     private static final DateTimeFormatter LABEL =
@@ -29,6 +31,12 @@ public record Resource(Optional<TableName> table, String path) {
 
     /// The resource `table/*`, for listings.
     public static final Resource TABLES = new Resource(Optional.empty(), "");
+
+    public static final Resource BULK_OPERATIONS = bulkOperation("*");
+
+    public static Resource bulkOperation(String id) {
+        return new Resource(Optional.empty(), BULK + ErrorText.value(id));
+    }
 
     public static Resource of(TableName table) {
         return new Resource(Optional.of(table), "");
@@ -68,10 +76,17 @@ public record Resource(Optional<TableName> table, String path) {
 
     /// The objects of an archive whose keys start with a prefix.
     static Resource objects(String archive, String prefix) {
-        return new Resource(Optional.empty(), OBJECTS + archive + "/" + prefix + "*");
+        return object(archive, prefix + "*");
     }
 
-    String arn(Account account) {
+    static Resource object(String archive, String key) {
+        return new Resource(Optional.empty(), OBJECTS + archive + "/" + key);
+    }
+
+    public String arn(Account account) {
+        if (path.startsWith(BULK)) {
+            return "arn:aws:dynamodb:" + account.region() + ":" + account.id() + ":" + path;
+        }
         return equals(ACCOUNT) || path.startsWith("arn:")
                 ? path
                 : account.tableArn(table.map(TableName::value).orElse("*")) + path;

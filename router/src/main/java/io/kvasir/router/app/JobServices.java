@@ -9,12 +9,18 @@ import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.TableJobStore;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.jobs.backup.MountedDirectory;
+import io.kvasir.jobs.bulk.BulkContext;
+import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.router.access.AccessControl;
+import io.kvasir.router.access.BulkAccess;
+import io.kvasir.router.cache.RouterCache;
 import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.Features;
 import io.kvasir.router.grpc.BackupsService;
+import io.kvasir.router.grpc.BulkOperationsService;
 import io.kvasir.router.grpc.CallDispatcher;
 import io.kvasir.router.grpc.RegionsService;
 import io.kvasir.router.region.MultiRegion;
@@ -30,26 +36,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The wiring of the features that run as jobs: backups, exports, imports and global tables.
+/// The wiring of the features that run as jobs: backups, exports, imports, bulk operations and
+/// global tables.
 final class JobServices {
     private final Archives archives;
     private final Backups backups;
     private final Transfers transfers;
+    private final BulkJobs bulk;
     private final JobRunner runner;
     private final MultiRegion regions;
     private final StrongTables strong;
     private final TableAdmin tables;
     private final String region;
 
-    /// Starts the jobs. `parts` receives what must be closed.
-    ///
-    /// @param data enforces the callers' policies
+    /// `parts` receives what must be closed.
     JobServices(
             RouterConfig config,
             RoutingCore core,
-            DataPlane data,
+            RouterCache cache,
             MeterRegistry registry,
             Closing parts) {
+        DataPlane data = Router.guarded(config, cache.data());
         JobClock clock = new JobClock(System::currentTimeMillis, System::nanoTime);
         Jobs jobs = new Jobs(new TableJobStore(core.data(), core.tables()), clock);
         try {
@@ -64,6 +71,7 @@ final class JobServices {
         backups.start(runner, registry);
         transfers = new Transfers(core, jobs, archives, backups, backups::parts);
         transfers.register(runner);
+        bulk = new BulkJobs(BulkContext.of(core, jobs, cache.dataWithExpired(), archives));
         tables = core.tables();
         region = config.dynamodb().region();
         strong = new StrongTables(core);
@@ -71,6 +79,13 @@ final class JobServices {
                 parts.add(
                         new MultiRegion(
                                 region, config.jobs().regions(), core, jobs, runner, registry));
+    }
+
+    void start(Optional<AccessControl> access, MeterRegistry registry, Closing parts) {
+        runner.register(
+                BulkJobs.KIND,
+                Integer.MAX_VALUE,
+                bulk.handler(owner -> BulkAccess.rights(access, owner)));
         for (String kind : runner.kinds()) {
             Gauge.builder(
                             "kvasir.jobs.running",
@@ -91,6 +106,7 @@ final class JobServices {
     Stream<BindableService> grpc(CallDispatcher dispatcher, ApiOperations operations) {
         return Stream.of(
                 new BackupsService(backups, dispatcher),
+                new BulkOperationsService(bulk, dispatcher),
                 new RegionsService(regions.tables(), strong, tables, region, dispatcher),
                 regions.service(operations::handleForwarded));
     }
@@ -105,6 +121,10 @@ final class JobServices {
 
     Features features() {
         return new Features(
-                Optional.of(backups).filter(_ -> !archives.isEmpty()), transfers, regions, strong);
+                Optional.of(backups).filter(_ -> !archives.isEmpty()),
+                transfers,
+                bulk,
+                regions,
+                strong);
     }
 }

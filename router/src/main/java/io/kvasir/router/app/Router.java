@@ -176,9 +176,8 @@ public final class Router implements AutoCloseable {
         RequestLimit limit = limit(config, network, metrics, slow);
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
-        JobServices jobs =
-                new JobServices(config, core, guarded(config, cache.data()), registry, parts);
-        Optional<AccessControl> access = accessControl(config, core, jobs, registry, parts);
+        JobServices jobs = new JobServices(config, core, cache, registry, parts);
+        Optional<AccessControl> access = accessControl(config, core, jobs, registry, parts); jobs.start(access, registry, parts);
         ExecutorService threads = routed.newVirtualThreads();
         parts.add(threads::shutdownNow);
         Shared shared =
@@ -284,7 +283,7 @@ public final class Router implements AutoCloseable {
         return grpc;
     }
 
-    private static DataPlane guarded(RouterConfig config, DataPlane data) {
+    static DataPlane guarded(RouterConfig config, DataPlane data) {
         return config.security().guardsRequests() ? AccessControl.guard(data) : data;
     }
 

@@ -1,5 +1,6 @@
 package io.kvasir.router.dynamodb;
 
+import io.kvasir.router.dynamodb.operation.transfer.BulkPutOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.table.TableName;
@@ -56,10 +57,7 @@ public final class ApiOperations {
     /// and Kinesis.
     public static final Set<String> NOT_SUPPORTED =
             Set.of(
-                    "CancelBulkOperation",
-                    "DescribeBulkOperation",
-                    "ListBulkOperations",
-                    "StartBulkPutItems",
+                    
                     "CreateGlobalTable",
                     "DisableKinesisStreamingDestination",
                     "EnableKinesisStreamingDestination",
@@ -149,7 +147,8 @@ public final class ApiOperations {
         all.addAll(new RestoreOperations(core, features.backups(), arn).all());
         all.addAll(new RecoveryOperations(core, features.backups(), features.strong()).all());
         all.addAll(new TransferOperations(core, arn, features.transfers()).all());
-        all.addAll(AccountOperations.all());
+        all.addAll(new BulkPutOperations(core, arn, features.bulk()).all());
+all.addAll(AccountOperations.all());
         return new ApiOperations(
                 all,
                 Optional.of(new RegionalCalls(core, features.regions(), arn.region())),

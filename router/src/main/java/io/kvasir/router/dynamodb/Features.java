@@ -1,6 +1,7 @@
 package io.kvasir.router.dynamodb;
 
 import io.kvasir.jobs.backup.Backups;
+import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.router.region.MultiRegion;
 import io.kvasir.router.strong.StrongTables;
@@ -10,4 +11,8 @@ import java.util.Optional;
 ///
 /// @param backups empty if the router has no archive
 public record Features(
-        Optional<Backups> backups, Transfers transfers, MultiRegion regions, StrongTables strong) {}
+        Optional<Backups> backups,
+        Transfers transfers,
+        BulkJobs bulk,
+        MultiRegion regions,
+        StrongTables strong) {}

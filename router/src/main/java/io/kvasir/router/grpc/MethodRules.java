@@ -9,6 +9,7 @@ import io.kvasir.proto.internal.v1.PeerRoute;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
 import io.kvasir.proto.v1.AddReplicaRequest;
 import io.kvasir.proto.v1.BackupsGrpc;
+import io.kvasir.proto.v1.BulkOperationsGrpc;
 import io.kvasir.proto.v1.CacheGrpc;
 import io.kvasir.proto.v1.ChangesGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -25,12 +26,14 @@ import io.kvasir.proto.v1.ResourcePolicyChange;
 import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.SettleChangesRequest;
+import io.kvasir.proto.v1.StartBulkDeleteRequest;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.Tag;
 import io.kvasir.proto.v1.TakeChangesRequest;
 import io.kvasir.proto.v1.ThroughputChange;
 import io.kvasir.proto.v1.UpdateRecoveryRequest;
 import io.kvasir.proto.v1.UpdateTableRequest;
+import io.kvasir.router.access.BulkAccess;
 import io.kvasir.router.access.CopyAccess;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
@@ -56,7 +59,7 @@ final class MethodRules {
         ITEMS,
         /// Before the call.
         ONCE,
-        /// Before the call, and in the data plane for the items that it reads and writes.
+        /// Before the call, and in the service or data plane for the jobs or items that it uses.
         ONCE_AND_ITEMS,
         /// Before the call, without the tags and policy of an existing table.
         NEW_TABLE,
@@ -77,6 +80,7 @@ final class MethodRules {
         addTables();
         addStreams();
         addBackups();
+        addBulkOperations();
         addRegions();
         addRegionLinks();
         addCluster();
@@ -230,6 +234,27 @@ final class MethodRules {
         access.requireRestoreFrom(
                 isNamed ? source : source.toBuilder().setTable(request.getTable()).build(),
                 Resource.TABLES);
+    }
+
+    private void addBulkOperations() {
+        rules.put(
+                BulkOperationsGrpc.getStartBulkDeleteMethod().getFullMethodName(),
+                new Rule<StartBulkDeleteRequest>(
+                        Check.ONCE_AND_ITEMS,
+                        _ -> List.of(),
+                        (request, guard) -> new BulkAccess(guard).requireStart(request)));
+        add(
+                BulkOperationsGrpc.getDescribeBulkOperationMethod(),
+                Check.ONCE_AND_ITEMS,
+                _ -> List.of());
+        add(
+                BulkOperationsGrpc.getCancelBulkOperationMethod(),
+                Check.ONCE_AND_ITEMS,
+                _ -> List.of());
+        add(
+                BulkOperationsGrpc.getListBulkOperationsMethod(),
+                Check.ONCE_AND_ITEMS,
+                _ -> List.of(Permission.dynamoDb("ListBulkOperations", Resource.BULK_OPERATIONS)));
     }
 
     private void addRegions() {

@@ -37,6 +37,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.BackupsGrpc;
+import io.kvasir.proto.v1.BulkOperationsGrpc;
 import io.kvasir.proto.v1.CacheGrpc;
 import io.kvasir.proto.v1.ChangesGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -136,6 +137,11 @@ class SecuredRouterTest {
             RestoreTable | dynamodb:RestoreTableFromBackup | */backup/1 | source{backup_id:'1'} target_table:'copy'
             DescribeRestore | dynamodb:DescribeTable | things | target_table:'things'
             RestoreItems | dynamodb:RestoreTableToPointInTime | things | @T
+            StartBulkDelete | dynamodb:DeleteItem | things | @T all_items:true
+            StartBulkDelete | dynamodb:Scan | things | @T all_items:true dry_run:true
+            DescribeBulkOperation | dynamodb:DescribeBulkOperation | | id:'1'
+            CancelBulkOperation | dynamodb:CancelBulkOperation | | id:'1'
+            ListBulkOperations | dynamodb:ListBulkOperations | |
             AddReplica | dynamodb:CreateTableReplica | copy | table:'copy'
             RemoveReplica | dynamodb:DeleteTableReplica | copy | table:'copy'
             ListReplicas | dynamodb:DescribeTable | things | @T
@@ -199,6 +205,7 @@ class SecuredRouterTest {
                             ChangesGrpc.getServiceDescriptor(),
                             GroupsGrpc.getServiceDescriptor(),
                             BackupsGrpc.getServiceDescriptor(),
+                            BulkOperationsGrpc.getServiceDescriptor(),
                             MaintenanceGrpc.getServiceDescriptor(),
                             RegionsGrpc.getServiceDescriptor(),
                             RegionLinkGrpc.getServiceDescriptor(),

@@ -126,6 +126,10 @@ class AuthorizationTest {
             ListStreams | ListStreams | * |
             ListBackups | ListBackups | * |
             ListExports | ListExports | * |
+            StartBulkPutItems | BulkPutItems | @T | TableName:'tab',InputS3Configuration:{S3Bucket:'main',S3KeyPrefix:'ann/',InputFormat:'DYNAMODB_JSON'},OutputS3Configuration:{S3Bucket:'main',S3KeyPrefix:'ann',OutputType:['ERROR']}
+            DescribeBulkOperation | DescribeBulkOperation | arn:aws:dynamodb:us-east-1:123456789012:bulk-operation/1 | BulkOperationArn:'arn:aws:dynamodb:us-east-1:123456789012:bulk-operation/1'
+            CancelBulkOperation | CancelBulkOperation | arn:aws:dynamodb:us-east-1:123456789012:bulk-operation/1 | BulkOperationArn:'arn:aws:dynamodb:us-east-1:123456789012:bulk-operation/1'
+            ListBulkOperations | ListBulkOperations | arn:aws:dynamodb:us-east-1:123456789012:bulk-operation/* |
             ListImports | ListImports | * |
             ListGlobalTables | ListGlobalTables | * |
             DescribeEndpoints | DescribeEndpoints | * |
@@ -134,7 +138,7 @@ class AuthorizationTest {
 
     private static final String EVERYTHING = "{Effect:'Allow',Action:'*',Resource:'*'}";
     private static final String OTHER_END_OF_COPIES =
-            "{Effect:'Allow',Action:['dynamodb:PutItem','s3:*'],Resource:['@T2','arn:aws:s3:::main/ann/*']}";
+            "{Effect:'Allow',Action:['dynamodb:PutItem','dynamodb:StartBulkOperation','s3:*'],Resource:['@T2','arn:aws:dynamodb:*:*:bulk-operation/*','arn:aws:s3:::main/ann/*']}";
     private static final String OWN_ITEMS =
             "'ForAllValues:StringEquals':{'dynamodb:LeadingKeys':'${aws:username}'}";
     private static final String GET = "TableName:'tab',Key:@K";

@@ -1,5 +1,7 @@
 package io.kvasir.router.dynamodb;
 
+import io.kvasir.jobs.bulk.BulkContext;
+import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
@@ -47,7 +49,7 @@ final class LocalEndpoint implements AutoCloseable {
                             new Jobs(new MemoryJobStore(), InstantSource.system()),
                             Archives.NONE,
                             null,
-                            _ -> 1),
+                            _ -> 1), new BulkJobs(new BulkContext(new Jobs(new MemoryJobStore(), InstantSource.system()), null, null, Archives.NONE, null, null, null)),
                     null,
                     null);
 

@@ -21,10 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.dynamodb.model.CancelBulkOperationRequest;
+import software.amazon.awssdk.services.dynamodb.model.DescribeBulkOperationRequest;
 import software.amazon.awssdk.services.dynamodb.model.DescribeStreamRequest;
 import software.amazon.awssdk.services.dynamodb.model.GetRecordsRequest;
 import software.amazon.awssdk.services.dynamodb.model.GetShardIteratorRequest;
+import software.amazon.awssdk.services.dynamodb.model.ListBulkOperationsRequest;
 import software.amazon.awssdk.services.dynamodb.model.ListStreamsRequest;
+import software.amazon.awssdk.services.dynamodb.model.StartBulkPutItemsRequest;
 import software.amazon.smithy.model.Model;
 import software.amazon.smithy.model.loader.ModelAssembler;
 import software.amazon.smithy.model.shapes.EnumShape;
@@ -89,12 +93,24 @@ class ServiceModelTest {
     private static final Set<String> NOT_CHECKED =
             Set.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
 
-    private static final Map<String, SdkPojo> STREAMS =
+    private static final Map<String, SdkPojo> ONLY_IN_SDK =
             Map.of(
-                    "ListStreams", ListStreamsRequest.builder().build(),
-                    "DescribeStream", DescribeStreamRequest.builder().build(),
-                    "GetShardIterator", GetShardIteratorRequest.builder().build(),
-                    "GetRecords", GetRecordsRequest.builder().build());
+                    "ListStreams",
+                    ListStreamsRequest.builder().build(),
+                    "DescribeStream",
+                    DescribeStreamRequest.builder().build(),
+                    "GetShardIterator",
+                    GetShardIteratorRequest.builder().build(),
+                    "GetRecords",
+                    GetRecordsRequest.builder().build(),
+                    "StartBulkPutItems",
+                    StartBulkPutItemsRequest.builder().build(),
+                    "DescribeBulkOperation",
+                    DescribeBulkOperationRequest.builder().build(),
+                    "ListBulkOperations",
+                    ListBulkOperationsRequest.builder().build(),
+                    "CancelBulkOperation",
+                    CancelBulkOperationRequest.builder().build());
 
     private static final ApiOperations OPERATIONS = operations();
     private static Model model;
@@ -129,13 +145,15 @@ class ServiceModelTest {
     static Stream<String> implemented() {
         return OPERATIONS.names().stream()
                 .filter(name -> OPERATIONS.find(name).service().equals(ApiOperation.DYNAMODB))
+                .filter(name -> !ONLY_IN_SDK.containsKey(name))
                 .sorted();
     }
 
-    /// Maven Central has no Streams model, so compare with the SDK classes generated from it.
+    /// Maven Central has no model of Streams or bulk puts, so compare with the SDK classes
+    /// generated from it.
     @Test
-    void streamRequestShapesMatchSdk() {
-        STREAMS.forEach((name, request) ->
+    void otherRequestShapesMatchSdk() {
+        ONLY_IN_SDK.forEach((name, request) ->
                 assertThat(
                                 java.util.Objects.requireNonNull(OPERATIONS.find(name))
                                         .input()

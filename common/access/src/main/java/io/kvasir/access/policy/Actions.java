@@ -40,12 +40,13 @@ public final class Actions {
             UpdateGlobalTableSettings UpdateGlobalTableVersion UpdateItem
             UpdateKinesisStreamingDestination UpdateTable UpdateTableReplicaAutoScaling
             UpdateTimeToLive WriteDataForReplication
+            BulkPutItems CancelBulkOperation DescribeBulkOperation ListBulkOperations StartBulkOperation
             """;
     private static final String KVASIR =
 """
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
             GetDiagnostics RecoverCluster RecoverPartitions ScrubPartitions SetLeaderZone
-            FinalizeUpgrade ChangeControlPlane RaiseReplicationFactor
+            FinalizeUpgrade ChangeControlPlane RaiseReplicationFactor BulkDeleteItems
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
 """;
 

@@ -7,8 +7,10 @@ import com.google.common.cache.CacheBuilder;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.kvasir.access.oidc.TokenException;
 import io.kvasir.access.oidc.TokenException.Reason;
+import io.kvasir.access.policy.Identity;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.security.MessageDigest;
+import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -198,6 +200,30 @@ public final class Sessions {
                 key.verify(token)
                         .filter(signed -> accessKeyId.equals(signed.getJWTID()))
                         .orElseThrow(Sessions::invalid);
+        return new Session(
+                new SessionCredentials(accessKeyId, key.secret(accessKeyId), token),
+                identity(key, accessKeyId, claims),
+                claims.getIssueTime().toInstant(),
+                claims.getExpirationTime().toInstant());
+    }
+
+    /// Returns the current identity of a session, expired or not, for a job that it started.
+    ///
+    /// @param claims from [Session#claims]; they have no signature, so they must never come from a
+    ///   caller
+    /// @throws TokenException if the session is revoked
+    public Identity resume(String accessKeyId, String claims) {
+        try {
+            return identity(
+                    keyOf(accessKeyId).orElseThrow(Sessions::invalid),
+                    accessKeyId,
+                    JWTClaimsSet.parse(claims));
+        } catch (ParseException e) {
+            throw invalid();
+        }
+    }
+
+    private Identity identity(SessionKey key, String accessKeyId, JWTClaimsSet claims) {
         String name = (String) claims.getClaim(ROLE);
         Role role = roles.named(name).orElseThrow(() -> revoked(name));
         String callerKey = (String) claims.getClaim(KEY);
@@ -208,12 +234,8 @@ public final class Sessions {
         if (callerKey == null ? role.match(caller).isEmpty() : !trustsKey(role, callerKey)) {
             throw revoked(name);
         }
-        return new Session(
-                new SessionCredentials(accessKeyId, key.secret(accessKeyId), token),
-                role.identity(
-                        claims.getSubject(), caller.getOrDefault("sub", List.of("")).getFirst()),
-                claims.getIssueTime().toInstant(),
-                claims.getExpirationTime().toInstant());
+        return role.identity(
+                claims.getSubject(), caller.getOrDefault("sub", List.of("")).getFirst());
     }
 
     private static TokenException revoked(String role) {

@@ -76,6 +76,23 @@ class SessionsTest {
     }
 
     @Test
+    void jobFollowsTheRoleWithoutHoldingACredential() {
+        String claims = sessions.authenticate(pod, NOW).claims();
+        assertThat(claims)
+                .doesNotContain(
+                        pod.secret(), pod.token().substring(pod.token().lastIndexOf('.') + 1));
+        assertThat(allows(sessions.resume(pod.accessKeyId(), claims), "Scan", Optional.empty()))
+                .isTrue();
+        assertThat(
+                        allows(
+                                edited("Scan", "Query").resume(pod.accessKeyId(), claims),
+                                "Scan",
+                                Optional.empty()))
+                .isFalse();
+        rejects(() -> edited("sales", "other").resume(pod.accessKeyId(), claims), "revoked");
+    }
+
+    @Test
     void anotherServerAppliesItsCurrentPolicies() {
         Identity identity = edited("Scan", "Query").authenticate(pod, NOW).identity();
         assertThat(allows(identity, "Query", Optional.empty())).isTrue();

@@ -63,15 +63,20 @@ public final class ExportLayout {
     public static void checkPrefix(ExportRequest request) {
         ObjectKeys.checkPrefix(request.getPrefix());
         ExportLayout example = new ExportLayout("00000000000000-00000000", request);
-        Matcher reserved = RESERVED.matcher(example.root);
+        requireUnreserved("S3Prefix", example.root);
+        ObjectKeys.check(example.dataKey(HashRange.getDefaultInstance(), 0));
+        ObjectKeys.check(example.summaryKey());
+    }
+
+    static void requireUnreserved(String member, String prefix) {
+        Matcher reserved = RESERVED.matcher(prefix);
         if (reserved.lookingAt()) {
             throw new InvalidArgumentException(
-                    "S3Prefix must not start with '"
+                    member
+                            + " must not start with '"
                             + reserved.group()
                             + "', which is reserved for backups");
         }
-        ObjectKeys.check(example.dataKey(HashRange.getDefaultInstance(), 0));
-        ObjectKeys.check(example.summaryKey());
     }
 
     public String arn() {

@@ -5,11 +5,13 @@ import com.google.common.io.CountingInputStream;
 import io.kvasir.archive.json.DataPipelineJson;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.archive.text.RecordCondition;
 import io.kvasir.archive.text.RecordSource;
 import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.archive.text.StrictGzipStream;
 import io.kvasir.archive.text.TextEncoding;
 import io.kvasir.archive.text.TextLines;
+import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.MapValue;
@@ -42,11 +44,22 @@ public final class ImportObject implements RecordSource, AutoCloseable {
     private CountingInputStream plain = new CountingInputStream(InputStream.nullInputStream());
     private @Nullable RecordSource records;
     private long line;
+    private boolean hasConditions;
+    private boolean isCutShort;
 
     public ImportObject(InputStream object, ImportRequest request) {
         this.stored = new Stored(object);
         this.content = new BufferedInputStream(stored);
         this.request = request;
+    }
+
+    /// Reads DynamoDB JSON whose records can have conditions.
+    public static ImportObject ofBulkPut(InputStream object, String compression) {
+        ImportObject reader =
+                new ImportObject(
+                        object, ImportRequest.newBuilder().setCompression(compression).build());
+        reader.hasConditions = true;
+        return reader;
     }
 
     @Override
@@ -62,6 +75,7 @@ public final class ImportObject implements RecordSource, AutoCloseable {
             throw new IOException(e.getMessage(), e);
         } catch (IOException e) {
             records = Optional::empty;
+            isCutShort = true;
             return Optional.of(
                     new SourceRecord.Bad(
                             line + 1,
@@ -69,6 +83,11 @@ public final class ImportObject implements RecordSource, AutoCloseable {
                                     + Objects.requireNonNullElse(e.getMessage(), "unexpected end"),
                             ""));
         }
+    }
+
+    /// Whether the last record stands for an unreadable rest of the object.
+    public boolean isCutShort() {
+        return isCutShort;
     }
 
     /// The number of stored bytes that were read.
@@ -108,7 +127,7 @@ public final class ImportObject implements RecordSource, AutoCloseable {
             do {
                 next = lines.next();
             } while (next.isPresent() && !next.get().isTooLong() && next.get().text().isBlank());
-            return next.map(ImportObject::record);
+            return next.map(this::record);
         };
     }
 
@@ -119,11 +138,14 @@ public final class ImportObject implements RecordSource, AutoCloseable {
         return head;
     }
 
-    private static SourceRecord record(TextLines.TextLine line) {
+    private SourceRecord record(TextLines.TextLine line) {
         try {
             if (line.isTooLong()) {
                 throw new InvalidArgumentException(
                         "the line is longer than " + LINE_CHARS_MAX + " characters");
+            }
+            if (hasConditions) {
+                return conditional(line.number(), JsonItems.readValue(readable(line.text())));
             }
             MapValue item =
                     item(DataPipelineJson.readValue(readable(line.text())))
@@ -134,6 +156,27 @@ public final class ImportObject implements RecordSource, AutoCloseable {
         } catch (InvalidArgumentException e) {
             return new SourceRecord.Bad(line.number(), String.valueOf(e.getMessage()), "");
         }
+    }
+
+    /// An unknown member is rejected, because it may be a misspelled condition.
+    private static SourceRecord conditional(long line, AttributeValue json) {
+        if (!(json instanceof MapValue record
+                && record.entries().get("Item") instanceof MapValue item)) {
+            throw new InvalidArgumentException("each line must be an object with the member Item");
+        }
+        for (String member : record.entries().keySet()) {
+            if (!member.equals("Item") && !RecordCondition.MEMBERS.contains(member)) {
+                throw new InvalidArgumentException(
+                        "unknown member '"
+                                + ErrorText.value(member)
+                                + "'; besides Item, a record can have "
+                                + RecordCondition.MEMBERS);
+            }
+        }
+        return new SourceRecord.Good(
+                line,
+                JsonItems.item(item, JsonFormat.DYNAMODB),
+                RecordCondition.in(record.entries(), JsonFormat.DYNAMODB));
     }
 
     /// The lines of Data Pipeline and EMR exports have no wrapper.

@@ -113,7 +113,11 @@ public final class DirectoryObjectStore implements ObjectStore {
             if (file != null && file.isDirectory()) {
                 collect(child, prefix, entries);
             } else if (file != null && file.isRegularFile()) {
-                entries.add(new Entry(key, file.size()));
+                entries.add(
+                        new Entry(
+                                key,
+                                file.size(),
+                                Long.toHexString(file.lastModifiedTime().toMillis())));
                 ObjectKeys.checkListing(prefix, entries.size());
             }
         }

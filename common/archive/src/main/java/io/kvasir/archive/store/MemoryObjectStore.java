@@ -29,7 +29,11 @@ public final class MemoryObjectStore implements ObjectStore {
     @Override
     public List<Entry> list(String prefix) {
         return objects.tailMap(ObjectKeys.checkPrefix(prefix)).entrySet().stream()
-                .map(object -> new Entry(object.getKey(), object.getValue().length()))
+                .map(object ->
+                        new Entry(
+                                object.getKey(),
+                                object.getValue().length(),
+                                Integer.toHexString(object.getValue().hashCode())))
                 .takeWhile(entry -> entry.key().startsWith(prefix))
                 .toList();
     }

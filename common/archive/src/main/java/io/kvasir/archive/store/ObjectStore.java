@@ -10,7 +10,8 @@ public interface ObjectStore extends AutoCloseable {
     /// A listing with more objects fails.
     int LIST_ENTRIES_MAX = 500_000;
 
-    record Entry(String key, long bytes) {}
+    /// @param etag changes when the object is replaced with other content
+    record Entry(String key, long bytes, String etag) {}
 
     /// Creates or replaces an object atomically and durably. It may also exist after a failure.
     void put(String key, byte[] content) throws IOException;

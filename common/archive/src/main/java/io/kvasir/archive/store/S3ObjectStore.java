@@ -38,6 +38,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /// An object store under a prefix of an S3 bucket.
 final class S3ObjectStore implements ObjectStore {
@@ -202,14 +203,18 @@ final class S3ObjectStore implements ObjectStore {
                                         .stream()
                                         .filter(object -> !object.key().endsWith("/"))
                                         .limit(LIST_ENTRIES_MAX + 1L)
-                                        .map(object ->
-                                                new Entry(
-                                                        object.key().substring(root.length()),
-                                                        object.size()))
+                                        .map(this::entry)
                                         .sorted(Comparator.comparing(Entry::key))
                                         .toList());
         ObjectKeys.checkListing(prefix, entries.size());
         return entries;
+    }
+
+    private Entry entry(S3Object object) {
+        return new Entry(
+                object.key().substring(root.length()),
+                object.size(),
+                Objects.toString(object.eTag(), "").replace("\"", ""));
     }
 
     @Override

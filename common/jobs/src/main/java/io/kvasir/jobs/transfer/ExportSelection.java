@@ -22,12 +22,12 @@ import java.util.Optional;
 /// The items and attributes that an export's filter selects.
 ///
 /// @param keys the global keys that the key condition admits; empty without one
-record ExportSelection(
+public record ExportSelection(
         Optional<KeyRange> keys, Optional<BoundCondition> filter, Optional<Projection> projection) {
     /// Validates the expressions as `Query` does, or as `Scan` does if there is no key condition.
     ///
     /// @throws InvalidArgumentException if they are invalid for the table
-    static ExportSelection of(ExportFilter wire, Table table) {
+    public static ExportSelection of(ExportFilter wire, Table table) {
         Substitutions placeholders =
                 Substitutions.of(
                         wire.getNamesCount() == 0 ? null : wire.getNamesMap(),

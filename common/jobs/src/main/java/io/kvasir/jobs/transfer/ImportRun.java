@@ -26,7 +26,8 @@ import java.util.stream.IntStream;
 /// table. With invalid records the import fails, but its table keeps the valid items.
 ///
 /// @param counts the number of parts for so many bytes
-record ImportRun(Jobs jobs, Archives archives, ManagedTables tables, LongToIntFunction counts)
+public record ImportRun(
+        Jobs jobs, Archives archives, ManagedTables tables, LongToIntFunction counts)
         implements JobHandler {
     static final String DELETED = Transfers.CANCELLED + ": the table was deleted";
     private static final int OBJECTS_MAX = 50_000;
@@ -39,7 +40,7 @@ record ImportRun(Jobs jobs, Archives archives, ManagedTables tables, LongToIntFu
                                 && found.state() != Table.State.DELETING);
     }
 
-    static List<ObjectStore.Entry> dataObjects(List<ObjectStore.Entry> listed) {
+    public static List<ObjectStore.Entry> dataObjects(List<ObjectStore.Entry> listed) {
         return listed.stream()
                 .filter(object ->
                         !ExportLayout.isMetadata(object.key())

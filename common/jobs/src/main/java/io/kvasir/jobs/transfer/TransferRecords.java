@@ -16,22 +16,30 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// The jobs of all exports, or of all imports. A job's id starts with the hash of its client token,
-/// so concurrent retries create one job.
+/// The jobs of all exports, all imports or all bulk operations. A job's id starts with the hash of
+/// its client token, so concurrent retries create one job.
 public final class TransferRecords {
     private static final Duration TOKEN_LIFETIME = Duration.ofHours(8);
     private static final Duration RETENTION = Duration.ofDays(90);
+    private static final Duration RETENTION_MIN = Duration.ofMinutes(10);
     private static final int RUNNING_MAX = 50;
     private static final int DELETIONS_MAX = 10;
 
     private final Jobs jobs;
     private final String kind;
     private final List<String> kinds;
+    private final int keptMax;
 
-    record New(String kind, Message state) {}
+    public record New(String kind, Message state) {}
 
     /// @param kinds the first names them all in messages
     TransferRecords(Jobs jobs, List<String> kinds) {
+        this(jobs, kinds, Integer.MAX_VALUE);
+    }
+
+    /// @param keptMax the number of jobs beyond which the oldest are deleted early
+    public TransferRecords(Jobs jobs, List<String> kinds, int keptMax) {
+        this.keptMax = keptMax;
         this.jobs = jobs;
         this.kind = kinds.getFirst();
         this.kinds = kinds;
@@ -46,8 +54,12 @@ public final class TransferRecords {
         return String.format(Locale.ROOT, "%014d-%.8s", job.created().toEpochMilli(), job.id());
     }
 
+    public static boolean isPublicId(String text) {
+        return text.matches("[0-9]{14}-[0-9a-f]{8}");
+    }
+
     public Optional<Job> find(String publicId) {
-        return publicId.matches("[0-9]{14}-[0-9a-f]{8}")
+        return isPublicId(publicId)
                 ? list(publicId.substring(publicId.indexOf('-') + 1)).stream()
                         .filter(job -> publicId(job).equals(publicId))
                         .findFirst()
@@ -64,7 +76,7 @@ public final class TransferRecords {
     ///
     /// @param isSame whether a job has the caller's parameters
     /// @param state the initial state, given the job's id
-    Job start(String token, Predicate<Job> isSame, Function<String, New> state) {
+    public Job start(String token, Predicate<Job> isSame, Function<String, New> state) {
         String prefix = Hashing.sha256().hashString(token, UTF_8).toString().substring(0, 24) + "-";
         Optional<Job> last = list(prefix).stream().max(Comparator.comparing(Job::created));
         Job job =
@@ -94,7 +106,8 @@ public final class TransferRecords {
                     RUNNING_MAX + " " + kind + "s are in progress, which is the limit");
         }
         all.stream()
-                .filter(job -> hasEnded(job, RETENTION))
+                .filter(job -> hasEnded(job, all.size() < keptMax ? RETENTION : RETENTION_MIN))
+                .sorted(Comparator.comparing(Job::updated))
                 .limit(DELETIONS_MAX)
                 .forEach(job -> jobs.delete(job.kind(), job.id()));
         New created = state.apply(id);

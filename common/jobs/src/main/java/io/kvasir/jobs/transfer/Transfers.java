@@ -193,7 +193,7 @@ public final class Transfers {
     }
 
     /// Returns the job's error if a failure of the store ends it, and otherwise throws for a retry.
-    static String permanent(IOException failure, Job job) throws IOException {
+    public static String permanent(IOException failure, Job job) throws IOException {
         if (failure instanceof NoSuchBucketException) {
             return "S3NoSuchBucket: " + failure.getMessage();
         }

@@ -110,16 +110,19 @@ final class TransferDescriptions {
                         .put("ProcessedItemCount", counts.getImported() + counts.getErrors())
                         .put("ImportedItemCount", counts.getImported())
                         .put("ErrorCount", counts.getErrors());
+        return description.setAll(parsed(state.getRequest().getParametersJson()));
+    }
+
+    static ObjectNode parsed(String json) {
         try {
-            return description.setAll(
-                    (ObjectNode) JSON.readTree(state.getRequest().getParametersJson()));
+            return (ObjectNode) JSON.readTree(json);
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /// @param details stand in for DynamoDB's CloudWatch log
-    private static ObjectNode outcome(Job job, String status, List<String> details) {
+    static ObjectNode outcome(Job job, String status, List<String> details) {
         ObjectNode outcome =
                 JSON.createObjectNode().put("StartTime", seconds(job.created().toEpochMilli()));
         if (job.status() == Job.Status.RUNNING) {
@@ -156,7 +159,7 @@ final class TransferDescriptions {
         };
     }
 
-    private static BigDecimal seconds(long millis) {
+    static BigDecimal seconds(long millis) {
         return BigDecimal.valueOf(millis, 3);
     }
 }

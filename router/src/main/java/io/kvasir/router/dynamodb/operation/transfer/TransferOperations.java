@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The operations that start, describe and list exports and imports.
 public final class TransferOperations {
-    private static final String NO_ION = "The format ION is not supported; use DYNAMODB_JSON";
+    static final String NO_ION = "The format ION is not supported; use DYNAMODB_JSON";
 
     /// Some SDKs require a page token of 112 hexadecimal digits.
     private static final String TOKEN_PADDING = "0".repeat(90);
@@ -222,9 +222,7 @@ public final class TransferOperations {
 
     private ExportRequest exportRequest(Structure request) {
         require(!"ION".equals(request.text("ExportFormat")), NO_ION);
-        require(
-                !"KMS".equals(request.text("S3SseAlgorithm")) && !request.has("S3SseKmsKeyId"),
-                "S3SseAlgorithm KMS and S3SseKmsKeyId are not supported; set the bucket's default encryption instead");
+        requireNoKms(request);
         String table = Core.name(request.text("TableArn", "")).value();
         ExportRequest.Builder export =
                 ExportRequest.newBuilder()
@@ -349,7 +347,7 @@ public final class TransferOperations {
                 .set(kind.descriptionMember, kind.description.apply(job));
     }
 
-    private static String token(Structure request) {
+    static String token(Structure request) {
         return request.text("ClientToken", UUID.randomUUID().toString());
     }
 
@@ -363,7 +361,13 @@ public final class TransferOperations {
         return Optional.ofNullable(seconds).map(time -> Math.round(time * 1000));
     }
 
-    private static void require(boolean condition, String message) {
+    static void requireNoKms(Structure output) {
+        require(
+                !"KMS".equals(output.text("S3SseAlgorithm")) && !output.has("S3SseKmsKeyId"),
+                "S3SseAlgorithm KMS and S3SseKmsKeyId are not supported; set the bucket's default encryption instead");
+    }
+
+    static void require(boolean condition, String message) {
         if (!condition) {
             throw DynamoDbException.validation(message);
         }

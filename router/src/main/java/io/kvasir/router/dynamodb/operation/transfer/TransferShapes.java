@@ -9,7 +9,7 @@ import static io.kvasir.router.dynamodb.shape.Shape.text;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 
-/// The request shapes of exports and imports.
+/// The request shapes of exports, imports and bulk puts.
 final class TransferShapes {
     static final int PAGE_MAX = 25;
 
@@ -90,6 +90,39 @@ final class TransferShapes {
                     .with("TableArn", Shapes.TABLE)
                     .with("PageSize", integer(1, PAGE_MAX))
                     .with("NextToken", text().lengths(112, 1024));
+
+    private static final Shape BULK_INPUT =
+            structure("InputS3Configuration")
+                    .with("S3BucketOwner", OWNER)
+                    .require("S3Bucket", BUCKET)
+                    .with("S3KeyPrefix", PREFIX)
+                    .require("InputFormat", oneOf("DYNAMODB_JSON", "ION"))
+                    .with("InputCompressionType", oneOf("GZIP", "ZSTD", "NONE"));
+    private static final Shape BULK_OUTPUT =
+            structure("OutputS3Configuration")
+                    .with("S3BucketOwner", OWNER)
+                    .require("S3Bucket", BUCKET)
+                    .with("S3KeyPrefix", PREFIX)
+                    .with("S3SseAlgorithm", oneOf("AES256", "KMS"))
+                    .with("S3SseKmsKeyId", text().lengths(1, 2048))
+                    .require("OutputType", listOf(oneOf("ERROR", "CONDITION_CHECK_FAILURE")));
+
+    static final Shape.Structure START_BULK_PUT =
+            structure("StartBulkPutItemsInput")
+                    .with("ClientToken", TOKEN)
+                    .require("InputS3Configuration", BULK_INPUT)
+                    .require("OutputS3Configuration", BULK_OUTPUT)
+                    .require("TableName", Shapes.TABLE)
+                    .with("MaxWriteRequestUnits", Shape.wholeLong(1024))
+                    .with("PerformanceTier", oneOf("STANDARD", "ACCELERATED"));
+    static final Shape.Structure DESCRIBE_BULK =
+            structure("DescribeBulkOperationInput").require("BulkOperationArn", ARN);
+    static final Shape.Structure CANCEL_BULK =
+            structure("CancelBulkOperationInput").require("BulkOperationArn", ARN);
+    static final Shape.Structure LIST_BULK =
+            structure("ListBulkOperationsInput")
+                    .with("MaxResults", integer(1, PAGE_MAX))
+                    .with("NextToken", text().lengths(1, 1024));
 
     private TransferShapes() {}
 }

@@ -1,0 +1,170 @@
+package io.kvasir.cli.bulk;
+
+import io.grpc.Deadline;
+import io.kvasir.cli.backup.JobWait;
+import io.kvasir.cli.option.Confirmation;
+import io.kvasir.cli.option.Connection;
+import io.kvasir.cli.option.KeyText;
+import io.kvasir.cli.option.Output;
+import io.kvasir.cli.option.PlaceholderOptions;
+import io.kvasir.cli.option.SortKeyOptions;
+import io.kvasir.cli.option.WaitLimit;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.client.BulkDelete;
+import io.kvasir.client.Expression;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.Query;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.proto.v1.BulkOperation;
+import io.kvasir.proto.v1.CopyProgress;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The `bulk delete` command.
+@Command(
+        name = "delete",
+        description = {
+            "Delete a partition key, a range of its sort keys, the items that match a filter, or all items.",
+            "The cluster does the work, and continues if this command ends."
+        },
+        mixinStandardHelpOptions = true)
+public final class BulkDeleteCommand implements Callable<Integer> {
+    private final Screen screen;
+
+    @Mixin private Connection connection;
+    @Mixin private Output output;
+    @Mixin private Confirmation confirmation;
+    @Mixin private WaitLimit limit;
+    @Mixin private PlaceholderOptions placeholders;
+    @Mixin private SortKeyOptions sortKey;
+
+    @Option(
+            names = "--filter",
+            paramLabel = "EXPRESSION",
+            description = "Delete only items that match this filter expression.")
+    private @Nullable String filter;
+
+    @Option(names = "--all-items", description = "Delete all items of the table.")
+    private boolean allItems;
+
+    @Option(names = "--dry-run", description = "Only count the items.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--max-write-units",
+            paramLabel = "N",
+            description = "Use at most N write units per second (default: no limit).")
+    private long maxWriteUnits;
+
+    @Option(names = "--no-wait", description = "Return once the operation has started.")
+    private boolean noWait;
+
+    @Parameters(index = "0", paramLabel = "TABLE")
+    private String table;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "[NAME=]VALUE",
+            description = "The partition key value.")
+    private @Nullable String partitionKey;
+
+    public BulkDeleteCommand(Screen screen) {
+        this.screen = screen;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        requireSelection();
+        Deadline end = limit.start();
+        try (KvasirClient client = connection.open()) {
+            BulkDelete request = selection(client).maxWriteUnits(maxWriteUnits);
+            if (!dryRun
+                    && !confirmation.isGiven(
+                            screen,
+                            "Delete "
+                                    + (allItems ? "all" : "the selected")
+                                    + " items of table "
+                                    + table
+                                    + "?")) {
+                return 1;
+            }
+            BulkOperation started = client.bulk().delete(dryRun ? request.dryRun() : request);
+            if (noWait) {
+                BulkCommand.print(screen, output, List.of(started));
+                return 0;
+            }
+            screen.err().println("started; to stop it: kvasir bulk cancel " + started.getId());
+            return report(
+                    new JobWait<BulkOperation>(
+                                    screen,
+                                    each -> client.bulk().describe(each.getId()),
+                                    BulkDeleteCommand::status,
+                                    "kvasir bulk describe " + started.getId())
+                            .forAll(List.of(started), end::isExpired)
+                            .getFirst());
+        }
+    }
+
+    private void requireSelection() {
+        if (allItems == (partitionKey != null || filter != null)) {
+            throw new InvalidArgumentException(
+                    "pass a partition key, --filter, both, or --all-items alone");
+        }
+        if (filter != null && filter.isBlank()) {
+            throw new InvalidArgumentException("--filter must not be empty");
+        }
+        if (partitionKey == null && sortKey.isGiven()) {
+            throw new InvalidArgumentException(
+                    "a condition on the sort key needs a partition key; for all partition keys, put it in --filter");
+        }
+    }
+
+    private BulkDelete selection(KvasirClient client) {
+        Expression matches = filter == null ? Expression.NONE : placeholders.in(filter);
+        if (partitionKey == null) {
+            return allItems ? BulkDelete.allItems(table) : BulkDelete.matching(table, matches);
+        }
+        KeySchema schema = client.describeTable(table).keySchema();
+        KeyText keys = new KeyText(schema, screen);
+        Query query =
+                Query.of(table, schema.partitionKey().name(), keys.partitionKey(partitionKey));
+        return BulkDelete.of(sortKey.apply(query, keys).filter(matches));
+    }
+
+    private static JobWait.Status status(BulkOperation operation) {
+        return new JobWait.Status(
+                "the bulk delete",
+                operation.getEndTimeMs() == 0,
+                CopyProgress.newBuilder()
+                        .setItems(operation.getChangedItems())
+                        .setFraction(operation.getFraction())
+                        .build(),
+                operation.getError());
+    }
+
+    private int report(BulkOperation last) {
+        boolean isComplete = last.getState() == BulkOperation.State.COMPLETED;
+        if (isComplete && !output.isJson()) {
+            screen.out()
+                    .println(
+                            (dryRun ? "would delete " : "deleted ")
+                                    + last.getChangedItems()
+                                    + " items of "
+                                    + table);
+        } else {
+            BulkCommand.print(screen, output, List.of(last));
+        }
+        if (last.getEndTimeMs() == 0) {
+            return WaitLimit.exceeded(screen, "the bulk delete");
+        }
+        return isComplete ? 0 : 1;
+    }
+}

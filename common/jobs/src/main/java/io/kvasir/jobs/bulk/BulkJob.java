@@ -1,0 +1,55 @@
+package io.kvasir.jobs.bulk;
+
+import io.kvasir.jobs.Job;
+import io.kvasir.jobs.transfer.TransferRecords;
+import io.kvasir.proto.internal.v1.BulkState;
+import io.kvasir.proto.v1.BulkOperation;
+
+/// A snapshot of a bulk put or delete.
+public record BulkJob(Job job, BulkState state) {
+    BulkJob(Job job) {
+        this(job, job.state(BulkState.parser()));
+    }
+
+    public String id() {
+        return TransferRecords.publicId(job);
+    }
+
+    public BulkOperation description() {
+        boolean isComplete = job.status() == Job.Status.SUCCEEDED;
+        return BulkOperation.newBuilder()
+                .setId(id())
+                .setKind(state.hasPut() ? BulkOperation.Kind.PUT : BulkOperation.Kind.DELETE)
+                .setState(status())
+                .setTable(state.getTable())
+                .setTableId(state.getTableId())
+                .setDryRun(state.getDelete().getDryRun())
+                .setReadItems(state.getRead())
+                .setChangedItems(state.getChanged())
+                .setSkippedItems(state.getSkipped())
+                .setFailedItems(state.getFailed())
+                .setFraction(
+                        isComplete ? 1 : (double) state.getDone() / Math.max(1, state.getTotal()))
+                .setStartTimeMs(job.created().toEpochMilli())
+                .setEndTimeMs(job.status() == Job.Status.RUNNING ? 0 : job.updated().toEpochMilli())
+                .setError(job.error())
+                .build();
+    }
+
+    BulkOperation.State status() {
+        return switch (job.status()) {
+            case RUNNING ->
+                    state.getCancelled()
+                            ? BulkOperation.State.CANCELLING
+                            : BulkOperation.State.IN_PROGRESS;
+            case SUCCEEDED ->
+                    state.getFailed() > 0
+                            ? BulkOperation.State.COMPLETED_WITH_ERRORS
+                            : BulkOperation.State.COMPLETED;
+            case FAILED ->
+                    job.error().startsWith(BulkRun.CANCELLED_CODE)
+                            ? BulkOperation.State.CANCELLED
+                            : BulkOperation.State.FAILED;
+        };
+    }
+}

@@ -1,0 +1,194 @@
+package io.kvasir.jobs.bulk;
+
+import io.kvasir.archive.interchange.BulkLayout;
+import io.kvasir.jobs.JobHandler;
+import io.kvasir.jobs.JobResult;
+import io.kvasir.jobs.transfer.TransferRecords;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.SystemTableNames;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.internal.v1.BulkOwner;
+import io.kvasir.proto.internal.v1.BulkPutPosition;
+import io.kvasir.proto.internal.v1.BulkPutRequest;
+import io.kvasir.proto.internal.v1.BulkState;
+import io.kvasir.proto.v1.BulkOperation;
+import io.kvasir.proto.v1.StartBulkDeleteRequest;
+import io.kvasir.routing.Caller;
+import io.kvasir.routing.DataPlane;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// The facade of bulk puts and deletes. Methods block, and throw `RequestFailedException` or
+/// `InvalidArgumentException`. The APIs authorize the calls, and a job checks its owner's rights
+/// again before each batch.
+public final class BulkJobs {
+    public static final String KIND = "bulk-operation";
+
+    /// The jobs that write at a time in one router.
+    private static final int WRITING_MAX = 4;
+
+    private static final Duration QUEUE_POLL = Duration.ofSeconds(2);
+    private static final int REQUEST_BYTES_MAX = 64 * 1024;
+
+    /// Every router scans all jobs each second, and an application may start a delete for each of
+    /// its users.
+    private static final int KEPT_MAX = 1000;
+
+    private final BulkContext context;
+    private final TransferRecords records;
+    private volatile boolean hasLevel;
+
+    public BulkJobs(BulkContext context) {
+        this.context = context;
+        this.records = new TransferRecords(context.jobs(), List.of(KIND), KEPT_MAX);
+    }
+
+    /// Returns the handler, which limits its own concurrency, so that a waiting job can still be
+    /// cancelled.
+    ///
+    /// @param access returns an owner's current rights
+    public JobHandler handler(Function<BulkOwner, BulkRights> access) {
+        Semaphore slots = new Semaphore(WRITING_MAX);
+        return lease -> {
+            int needed = lease.job().state(BulkState.parser()).getCancelled() ? 0 : 1;
+            if (!slots.tryAcquire(needed)) {
+                return JobResult.again(QUEUE_POLL);
+            }
+            try {
+                return new BulkRun(context, lease, access).run();
+            } finally {
+                slots.release(needed);
+            }
+        };
+    }
+
+    public BulkJob startPut(BulkPutRequest request, BulkOwner owner, Caller caller) {
+        var _ = context.archives().get(request.getInputBucket());
+        var _ = context.archives().get(request.getOutputBucket());
+        BulkLayout.checkPrefixes(request);
+        BulkState.Builder state =
+                BulkState.newBuilder()
+                        .setPut(request)
+                        .setPutPosition(BulkPutPosition.getDefaultInstance());
+        return start(
+                state.setTable(request.getTable()).setOwner(owner),
+                request.getClientToken(),
+                caller);
+    }
+
+    public BulkJob startDelete(StartBulkDeleteRequest request, BulkOwner owner, Caller caller) {
+        if (request.getMaxWriteUnits() < 0) {
+            throw new InvalidArgumentException(
+                    "max_write_units is " + request.getMaxWriteUnits() + "; it must be at least 0");
+        }
+        // A newer client's field could narrow the selection.
+        if (!request.getUnknownFields().asMap().isEmpty()) {
+            throw new InvalidArgumentException(
+                    "this router does not know the request's fields "
+                            + request.getUnknownFields().asMap().keySet());
+        }
+        String token = request.getClientRequestToken();
+        return start(
+                BulkState.newBuilder()
+                        .setDelete(request)
+                        .setTable(request.getTable())
+                        .setOwner(owner),
+                token.isEmpty() ? UUID.randomUUID().toString() : token,
+                caller);
+    }
+
+    private BulkJob start(BulkState.Builder state, String token, Caller caller) {
+        int bytes = state.getPut().getSerializedSize() + state.getDelete().getSerializedSize();
+        if (bytes > REQUEST_BYTES_MAX) {
+            throw new InvalidArgumentException(
+                    "the parameters take " + bytes + " bytes; the limit is " + REQUEST_BYTES_MAX);
+        }
+        if (SystemTableNames.contains(state.getTable())) {
+            throw new InvalidArgumentException(
+                    "a bulk operation cannot change the system table " + state.getTable());
+        }
+        requireLevel(caller);
+        return new BulkJob(
+                records.start(
+                        state.getOwner().getName() + "\n" + token,
+                        job -> {
+                            BulkState known = job.state(BulkState.parser());
+                            return known.getPut().equals(state.getPut())
+                                    && known.getDelete().equals(state.getDelete());
+                        },
+                        _ -> new TransferRecords.New(KIND, bound(state, caller))));
+    }
+
+    private BulkState bound(BulkState.Builder state, Caller caller) {
+        Table table =
+                DataPlane.await(context.tables().current(new TableName(state.getTable()), caller));
+        if (table.state() != Table.State.ACTIVE && table.state() != Table.State.UPDATING) {
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_IN_USE, "table " + table.name() + " is " + table.state());
+        }
+        if (state.hasDelete()) {
+            var _ = new DeleteSelection(state.getDelete(), table);
+        }
+        return state.setTableId(table.id()).build();
+    }
+
+    /// Older routers leave these jobs alone. After a rollback, a delete would therefore lie unseen,
+    /// and resume with the next upgrade.
+    private void requireLevel(Caller caller) {
+        if (!hasLevel && !context.level().apply(caller).has(Level.BULK_JOBS)) {
+            throw new InvalidArgumentException(
+                    "Bulk operations require cluster level "
+                            + Level.BULK_JOBS
+                            + "; `kvasir cluster status` says what the level waits for");
+        }
+        hasLevel = true;
+    }
+
+    public Optional<BulkJob> find(String id) {
+        return records.find(id).map(BulkJob::new);
+    }
+
+    /// Lists the jobs, newest first.
+    ///
+    /// @param afterId the last of the previous page; empty for none
+    public Stream<BulkJob> list(String afterId) {
+        if (!afterId.isEmpty() && !TransferRecords.isPublicId(afterId)) {
+            throw new InvalidArgumentException(
+                    "the page token '"
+                            + ErrorText.value(afterId)
+                            + "' is not from an earlier response");
+        }
+        return records.newestFirst().stream()
+                .map(BulkJob::new)
+                .filter(job -> afterId.isEmpty() || job.id().compareTo(afterId) < 0);
+    }
+
+    /// A job that ends meanwhile keeps its outcome.
+    public BulkJob cancel(BulkJob seen) {
+        if (seen.status() != BulkOperation.State.IN_PROGRESS) {
+            return seen;
+        }
+        return context.jobs()
+                .update(
+                        KIND,
+                        seen.job().id(),
+                        job -> job.state(BulkState.parser()).toBuilder().setCancelled(true).build())
+                .map(BulkJob::new)
+                .orElse(seen);
+    }
+
+    public static RequestFailedException notFound(String id) {
+        return new RequestFailedException(
+                ErrorCode.OPERATION_NOT_FOUND, "Bulk operation not found: " + ErrorText.value(id));
+    }
+}

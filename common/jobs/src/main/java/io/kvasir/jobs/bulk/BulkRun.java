@@ -1,0 +1,183 @@
+package io.kvasir.jobs.bulk;
+
+import io.kvasir.jobs.JobResult;
+import io.kvasir.jobs.Lease;
+import io.kvasir.jobs.transfer.TransferRecords;
+import io.kvasir.jobs.transfer.Transfers;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.internal.v1.BulkOwner;
+import io.kvasir.proto.internal.v1.BulkState;
+import io.kvasir.routing.DataPlane;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// One attempt at a bulk job. Each batch is recorded before it is written, and its writes carry
+/// idempotency tokens. After a crash or a cancellation, the next attempt repeats that batch and
+/// receives the first outcomes, so no write is applied or counted twice.
+final class BulkRun {
+    static final String CANCELLED_CODE = "RequestCancelled";
+    private static final String CANCELLED = CANCELLED_CODE + ": the operation was cancelled";
+
+    private static final int BATCH_ITEMS_FIRST = 16;
+    private static final int BATCH_ITEMS_MAX = 1024;
+
+    /// Batches are sized to take less, so that a slow job still shows progress and stops soon.
+    private static final long BATCH_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /// The failed attempts after which a cancellation abandons its batch, or a denial ends the job.
+    /// By then other routers, whose users file may be newer, have had their turn.
+    private static final int FAILED_ATTEMPTS_MAX = 3;
+
+    private final BulkContext context;
+    private final Lease lease;
+    private final Supplier<BulkRights> rights;
+
+    /// The latest state whose counts agree with its position.
+    private BulkState settled;
+
+    BulkRun(BulkContext context, Lease lease, Function<BulkOwner, BulkRights> access) {
+        this.context = context;
+        this.lease = lease;
+        this.settled = lease.job().state(BulkState.parser());
+        BulkOwner owner = settled.getOwner();
+        this.rights = () -> access.apply(owner);
+    }
+
+    JobResult run() throws IOException, InterruptedException {
+        if (!settled.hasOutcome()) {
+            String outcome;
+            try {
+                outcome = writeBatches();
+            } catch (IOException
+                    | BulkFailure
+                    | RequestFailedException
+                    | InvalidArgumentException e) {
+                checkpoint(settled.toBuilder());
+                outcome = permanent(e);
+            }
+            if (settled.getPending() > 0) {
+                outcome +=
+                        "; up to "
+                                + settled.getPending()
+                                + " more items than counted may have been changed";
+            }
+            checkpoint(settled.toBuilder().setOutcome(outcome).clearDeletePosition());
+        }
+        if (settled.hasPutPosition()) {
+            writeManifest();
+        }
+        return settled.getOutcome().isEmpty()
+                ? JobResult.SUCCEEDED
+                : JobResult.failed(settled.getOutcome());
+    }
+
+    private String writeBatches() throws IOException, InterruptedException {
+        BulkState.Builder state = settled.toBuilder();
+        PacedRequests requests = new PacedRequests(context, lease, settled);
+        int limit = Math.min(BATCH_ITEMS_FIRST, requests.waveWritesMax());
+        try (BatchSource source =
+                state.hasPut()
+                        ? new PutBatches(state, requests, objects(), rights)
+                        : new DeleteBatches(state, requests)) {
+            while (state.getPending() > 0 || !(state.getCancelled() || source.isExhausted())) {
+                long start = context.nanos().getAsLong();
+                Table table = table();
+                rights.get().requireTable(settled, table);
+                if (state.getPending() == 0) {
+                    source.plan(table, limit);
+                    checkpoint(state);
+                }
+                source.apply(table);
+                settled = state.clearPending().build();
+                boolean isFast = context.nanos().getAsLong() - start < BATCH_NANOS / 2;
+                limit = Math.clamp(isFast ? 2L * limit : limit / 2, 1, BATCH_ITEMS_MAX);
+            }
+        }
+        return state.getCancelled() ? CANCELLED : "";
+    }
+
+    private void writeManifest() throws IOException {
+        BulkState.Builder ended = settled.toBuilder().clearPutPosition();
+        try {
+            objects().writeManifest(settled);
+        } catch (IOException | BulkFailure | RequestFailedException | InvalidArgumentException e) {
+            String failure = permanent(e);
+            ended.setOutcome(
+                    (ended.getOutcome().isEmpty() ? failure : ended.getOutcome())
+                            .replaceFirst(": ", ": Manifest is not available. "));
+        }
+        checkpoint(ended);
+    }
+
+    private PutObjects objects() {
+        return new PutObjects(
+                context.archives(),
+                settled.getPut(),
+                TransferRecords.publicId(lease.job()),
+                rights);
+    }
+
+    /// Returns the job's outcome if a failure ends it, and otherwise throws for a retry.
+    private String permanent(Exception failure) throws IOException {
+        boolean isLast = lease.job().stored().getFailedAttempts() >= FAILED_ATTEMPTS_MAX;
+        if (isLast && settled.getCancelled()) {
+            return CANCELLED;
+        }
+        return switch (failure) {
+            case IOException store -> Transfers.permanent(store, lease.job());
+            case RequestFailedException e
+                    when isLast
+                            && (e.code() == ErrorCode.PERMISSION_DENIED
+                                    || e.code() == ErrorCode.UNAUTHENTICATED) ->
+                    "DynamoDBAccessDeniedException: " + e.failure().message();
+            case RequestFailedException e -> throw e;
+            case InvalidArgumentException e -> "ValidationException: " + e.getMessage();
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+
+    /// Only the control plane can say that the table is gone: this router's map may be older than
+    /// the job.
+    private Table table() {
+        TableName name = new TableName(settled.getTable());
+        Optional<Table> table = context.tables().cached(name).filter(this::isTarget);
+        try {
+            if (table.isEmpty()) {
+                table =
+                        Optional.of(DataPlane.await(context.tables().current(name, lease.caller())))
+                                .filter(this::isTarget);
+            }
+        } catch (RequestFailedException e) {
+            if (e.code() != ErrorCode.TABLE_NOT_FOUND) {
+                throw e;
+            }
+        }
+        return table.orElseThrow(() ->
+                new BulkFailure(
+                        "DynamoDBResourceNotFoundException", "table " + name + " was deleted"));
+    }
+
+    private boolean isTarget(Table table) {
+        return table.id().equals(settled.getTableId()) && table.state() != Table.State.DELETING;
+    }
+
+    /// The job's own progress is in items, because only they grow with every batch.
+    private void checkpoint(BulkState.Builder state) {
+        BulkState next = state.build();
+        long total =
+                next.getDone() == 0
+                        ? 0
+                        : (long) ((double) next.getRead() * next.getTotal() / next.getDone());
+        if (!next.equals(lease.job().state(BulkState.parser()))) {
+            lease.checkpoint(next, next.getRead(), total);
+        }
+        settled = next;
+    }
+}
