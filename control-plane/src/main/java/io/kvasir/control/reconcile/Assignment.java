@@ -121,7 +121,10 @@ public record Assignment(
         boolean mayRunUnreported =
                 entry.replicas().stream()
                         .anyMatch(each -> snapshot.health(each.node()) == NodeHealth.UNKNOWN);
-        if (mayRunUnreported) {
+        // A member that is to leave may hold the last sound copy.
+        boolean noneIsSound =
+                entry.replicas().stream().allMatch(each -> snapshot.isCorrupt(entry.id(), each));
+        if (mayRunUnreported || noneIsSound) {
             return List.of();
         }
         List<ReplicaId> present =

@@ -103,6 +103,31 @@ class AssignmentTest {
                 .containsExactly(here, joined);
     }
 
+    @Test
+    void keepsADepartingMemberWhoseSuccessorIsCorrupt() {
+        ReplicaId here = new ReplicaId(NODE.id(), NODE.storageId());
+        Node target = new Node(new NodeId("c"), new StorageId("000000000003"), "c:1", "c:2", "");
+        ReplicaId corrupt = new ReplicaId(target.id(), target.storageId());
+        PartitionEntry entry =
+                new PartitionEntry(
+                        new PartitionId(1),
+                        Epoch.FIRST,
+                        KeyRange.ALL,
+                        List.of(corrupt),
+                        Formation.CHANGED,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Instant.EPOCH);
+        ClusterState state =
+                state(new StateRecord.PartitionPut(entry), new StateRecord.NodePut(target));
+        NodeReport leader = report(NODE, List.of(here, corrupt));
+        Observed observed =
+                Observed.since(0)
+                        .with(leader)
+                        .with(report(target, List.of(), ReplicaStatus.Role.STOPPED));
+        assertThat(reported(state, observed, leader)).isEmpty();
+    }
+
     private static List<ReplicaId> reported(
             ClusterState state, Observed observed, NodeReport leader) {
         ClusterSnapshot snapshot =
@@ -154,11 +179,18 @@ class AssignmentTest {
 
     /// @param members as a leader reports them; empty: it follows
     private static NodeReport report(Node node, List<ReplicaId> members) {
+        return report(
+                node,
+                members,
+                members.isEmpty() ? ReplicaStatus.Role.FOLLOWER : ReplicaStatus.Role.LEADER);
+    }
+
+    private static NodeReport report(Node node, List<ReplicaId> members, ReplicaStatus.Role role) {
         ReplicaReport replica =
                 ReplicaReports.of(
                         new PartitionId(1),
                         Epoch.FIRST,
-                        members.isEmpty() ? ReplicaStatus.Role.FOLLOWER : ReplicaStatus.Role.LEADER,
+                        role,
                         1,
                         1,
                         1,

@@ -152,7 +152,7 @@ public final class ReplicaPlanner {
         ReplicaStatus status = replicas.status().get();
         boolean member = status.members().stream().anyMatch(each -> each.replica().equals(self));
         return switch (status.role()) {
-            case STOPPED -> true;
+            case STOPPED -> !member || isGone;
             case LEADER -> false;
             case FOLLOWER, CANDIDATE, LEARNER ->
                     !member

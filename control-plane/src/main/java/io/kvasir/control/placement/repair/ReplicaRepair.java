@@ -92,11 +92,21 @@ public final class ReplicaRepair {
         } else if (lost.isPresent()
                 && (complete
                         || !group.members().contains(lost.get())
-                        || !targets.isAny(mayHold(entry)))) {
+                        || !(targets.isAny(mayHold(entry)) || isVacating(entry)))) {
             removeCorrupt(entry, lost.get(), group);
         } else {
             add(entry, group);
         }
+    }
+
+    /// Whether a node has yet to delete a corrupt replica that was removed. It can then take a new
+    /// one, before the next corrupt replica is given up.
+    private boolean isVacating(PartitionEntry entry) {
+        return overview.snapshot().aliveNodes().stream()
+                .anyMatch(node ->
+                        !entry.isOn(node.id())
+                                && overview.isCorrupt(
+                                        entry.id(), new ReplicaId(node.id(), node.storageId())));
     }
 
     private void noteSilentNodes(PartitionEntry entry) {
