@@ -50,6 +50,10 @@ public interface ReplicatedLog {
     /// progress.
     default void resign() {}
 
+    /// Makes the replica decline leadership transfers, and stand for election only after the
+    /// others.
+    default void markUnfit() {}
+
     /// On a member of a new group: starts an election as soon as a majority is running, without
     /// waiting for the election timeout. Best effort.
     default void campaign() {}

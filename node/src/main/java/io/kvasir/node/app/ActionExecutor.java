@@ -94,9 +94,7 @@ public final class ActionExecutor {
                 .forEach(replicas::remove);
         work.forgetDone();
         rulesWork.forgetDone();
-        // Must precede any membership change, which would wait for a snapshot of the corrupt
-        // replica.
-        handOvers.leaveCorrupt(assignments.advice(), work, nowNanos);
+
         var desired = assignments.desired();
         if (desired.isPresent()) {
             desired.get().sequencedValues().forEach(splitter::prepare);

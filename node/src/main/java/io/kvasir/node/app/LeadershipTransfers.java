@@ -71,25 +71,6 @@ public final class LeadershipTransfers {
         }
     }
 
-    /// A corrupt replica keeps replicating but must not lead, because it cannot serve reads.
-    /// Leadership cannot be transferred during a membership change, which never ends if the new
-    /// member needs a snapshot from here, so the leader resigns in that case.
-    void leaveCorrupt(Advice advice, PartitionWork work, long nowNanos) {
-        for (Replica replica : replicas.all()) {
-            PartitionId partition = replica.partition();
-            if (replica.quarantine().isEmpty() || !schedule.hasPaused(partition, nowNanos)) {
-                continue;
-            }
-            List<ReplicaId> successors = schedule.successors(replica.status(), advice);
-            if (!successors.isEmpty() && work.isInFlight(partition)) {
-                LOG.info("partition {}: the damaged leader resigns to abort its action", partition);
-                replica.log().resign();
-            } else if (!successors.isEmpty()) {
-                work.begin(partition, _ -> begin(replica, successors.getFirst(), nowNanos));
-            }
-        }
-    }
-
     private List<Led> led(PartitionWork work) {
         return replicas.all().stream()
                 .filter(replica -> replica.leadership().ready())

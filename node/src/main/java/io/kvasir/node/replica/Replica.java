@@ -212,6 +212,7 @@ public final class Replica implements LedPartition {
     public void quarantine(CorruptionException cause) {
         if (quarantined.compareAndSet(null, String.valueOf(cause.getMessage()))) {
             LOG.error("partition {} is damaged and no longer served", partition(), cause);
+            new StepDown(log, timers()).start();
         }
     }
 

@@ -27,6 +27,7 @@ import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.store.CorruptionException;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.KeysRead;
@@ -45,6 +46,7 @@ import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.proto.v1.ReturnValues;
+import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
@@ -63,6 +65,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -580,6 +583,23 @@ class ThreeNodesIT {
                         nodes.leaderNow(PARTITION).filter(now -> !now.equals(leader)).isPresent());
         nodes.awaitCaughtUp(PARTITION, "n4");
         assertAllFound("kept", 50);
+    }
+
+    @Test
+    void leadershipGoesToTheOnlySoundReplicaAndStays() {
+        nodes.write(PARTITION, put("k0", "kept"));
+        String leader = nodes.leader(PARTITION);
+        List<String> followers =
+                Stream.of("n1", "n2", "n3").filter(each -> !each.equals(leader)).toList();
+        for (String name : List.of(followers.getFirst(), leader)) {
+            nodes.replicaOf(name, PARTITION).quarantine(new CorruptionException("injected"));
+        }
+        Replica sound = nodes.replicaOf(followers.getLast(), PARTITION);
+        await().atMost(TestNodes.TIMEOUT).until(() -> sound.leadership().ready());
+        nodes.awaitCaughtUp(PARTITION, leader);
+        assertThat(sound.log().transferLeadership(nodes.node(leader).self()).join())
+                .isInstanceOf(MembershipResult.NotDone.class);
+        assertAllFound("kept", 1);
     }
 
     @Test

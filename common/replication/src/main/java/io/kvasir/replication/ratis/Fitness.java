@@ -39,6 +39,9 @@ final class Fitness {
     private final FollowerTaps followers;
     private final AtomicBoolean acting = new AtomicBoolean();
 
+    /// Set by the owner of a damaged state.
+    private volatile boolean marked;
+
     /// Confined to the timer thread.
     private @Nullable Term led;
 
@@ -63,7 +66,11 @@ final class Fitness {
 
     /// Never blocks.
     boolean isFit(RaftServer.Division replica) {
-        return !isStalled() && !isReplaying(replica);
+        return !marked && !isStalled() && !isReplaying(replica);
+    }
+
+    void markUnfit() {
+        marked = true;
     }
 
     /// Whether a write to the disk has been running for an election timeout.

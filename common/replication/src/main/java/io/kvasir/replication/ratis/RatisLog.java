@@ -328,6 +328,11 @@ final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public void markUnfit() {
+        fitness.markUnfit();
+    }
+
+    @Override
     public void resign() {
         commands.stepDown();
     }
