@@ -114,6 +114,7 @@ final class ClusterRun extends ClusterScenario {
                 () ->
                         nodes.onEachNode(replicas -> {
                             replicas.sweepStrays();
+                            replicas.sweepRetention();
                             replicas.sweepChanges();
                         }));
         await(

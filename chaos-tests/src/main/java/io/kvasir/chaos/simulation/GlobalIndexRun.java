@@ -307,6 +307,7 @@ final class GlobalIndexRun extends ClusterScenario {
         }
         known.feeder.sweep();
         replica.sweepStrays();
+        replica.sweepRetention();
         replica.sweepChanges();
     }
 

@@ -168,6 +168,7 @@ final class LocalIndexRun extends ClusterScenario {
             return;
         }
         nodes.onEachNode(Replicas::sweepStrays);
+        nodes.onEachNode(Replicas::sweepRetention);
         nodes.onEachNode(Replicas::sweepChanges);
     }
 

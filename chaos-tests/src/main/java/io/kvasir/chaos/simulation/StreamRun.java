@@ -200,6 +200,7 @@ final class StreamRun extends ClusterScenario {
     private void sweep() {
         controlPlane.abortMerges();
         nodes.onEachNode(Replicas::sweepStrays);
+        nodes.onEachNode(Replicas::sweepRetention);
         nodes.onEachNode(Replicas::sweepChanges);
     }
 

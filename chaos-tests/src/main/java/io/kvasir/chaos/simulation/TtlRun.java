@@ -151,6 +151,7 @@ final class TtlRun extends ClusterScenario {
         receiveClusterTime();
         nodes.onEachNode(Replicas::sweepExpired);
         nodes.onEachNode(Replicas::sweepStrays);
+        nodes.onEachNode(Replicas::sweepRetention);
         nodes.onEachNode(Replicas::sweepChanges);
     }
 

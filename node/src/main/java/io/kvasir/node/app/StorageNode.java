@@ -550,7 +550,8 @@ public final class StorageNode implements AutoCloseable {
         startProbes(directory.syncProbe());
         ScheduledExecutorService sweeps = threads.loop("token-sweep-");
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepTokens);
-        threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepStrays);
+        threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepRetention);
+        threads.every(threads.loop("stray-sweep-"), TOKEN_SWEEPS, replicas::sweepStrays);
         ChangeLogQuota quota = new ChangeLogQuota(replicas, this::changeLogBytesMax, leaders::trim);
         new NodeMetrics(registry, replicas).bind(indexes, clusterClock, probes, quota);
         ScheduledExecutorService changes = threads.loop("change-sweep-");

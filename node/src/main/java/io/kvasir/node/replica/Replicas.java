@@ -510,10 +510,13 @@ public final class Replicas {
         sweep(replica -> replica.leadership().ready(), countSweeps::sweep);
     }
 
-    /// Deletes split leftovers and obsolete tombstones, and ends the retention of changes. Blocks
-    /// on disk I/O.
+    /// Deletes split leftovers. Blocks on disk I/O, for minutes after a large split.
     public void sweepStrays() {
         sweep(replica -> true, replica -> StraySweeps.sweep(replica, pacer));
+    }
+
+    /// Deletes obsolete tombstones, and ends the retention of changes. Blocks on disk I/O.
+    public void sweepRetention() {
         // Use the conservative TTL clock: changes trimmed by a fast clock cannot be restored.
         long nowMs = TimeUnit.SECONDS.toMillis(clock.ttlSeconds().getAsLong());
         sweep(

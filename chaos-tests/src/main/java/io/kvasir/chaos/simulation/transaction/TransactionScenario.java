@@ -149,6 +149,7 @@ abstract class TransactionScenario extends ClusterScenario {
                     controlPlane.abortMerges();
                     nodes.onEachNode(Replicas::sweepTokens);
                     nodes.onEachNode(Replicas::sweepStrays);
+                    nodes.onEachNode(Replicas::sweepRetention);
                     nodes.onEachNode(Replicas::sweepChanges);
                 });
         if (upgrades || routerFaults.throttling() > 0 || routerFaults.releaseDelayNanos() > 0) {
