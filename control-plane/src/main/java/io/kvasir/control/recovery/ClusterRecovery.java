@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -78,6 +79,7 @@ public record ClusterRecovery(
         RecoveredTables tables = new RecoveredTables(request, own, findings, at);
         List<StateRecord> records = new ArrayList<>(partitions.records());
         records.addAll(tables.records());
+        factor(own.getLast()).ifPresent(records::add);
         nodes(map, own, partitions, findings)
                 .forEach(node -> records.add(new StateRecord.NodePut(node)));
         records.add(
@@ -97,6 +99,14 @@ public record ClusterRecovery(
                 findings.build(),
                 records,
                 new Command.FinishRecovery(cluster, newest + VERSION_MARGIN));
+    }
+
+    /// The partitions alone do not tell the factor while all of them are short of replicas.
+    private static Optional<StateRecord> factor(HeartbeatRequest newest) {
+        int factor = newest.getInventory().getAssignments().getReplicationFactor();
+        return factor == 0
+                ? Optional.empty()
+                : Optional.of(new StateRecord.ReplicationFactorPut(factor));
     }
 
     private static long version(HeartbeatRequest heartbeat) {

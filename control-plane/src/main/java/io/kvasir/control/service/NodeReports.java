@@ -178,6 +178,9 @@ final class NodeReports {
                         .setUnderReplicated(underReplicated)
                         .setLevel(snapshot.state().level().value())
                         .setCluster(snapshot.state().id().map(ClusterId::value).orElse(0L));
+        if (snapshot.state().level().has(Level.MAINTENANCE)) {
+            wire.setReplicationFactor(snapshot.state().replicationFactor());
+        }
         ClusterTime.of(snapshot)
                 .ifPresent(now -> wire.setNowMs(now.ms()).setNowLagMsMax(now.lagMsMax()));
         for (ReplicaReport replica : report.replicas()) {

@@ -10,12 +10,15 @@ import io.kvasir.control.health.ReplicaReports;
 import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.Assignment;
+import io.kvasir.control.state.ClusterMark;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Counters;
 import io.kvasir.control.state.EntryStamp;
 import io.kvasir.control.state.Formation;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StateRecord;
+import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
@@ -70,6 +73,20 @@ class NodeReportsTest {
         assertThat(ClusterOperations.of(snapshot, Instant.EPOCH))
                 .as("the pending transfer")
                 .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 0", "9, 2"})
+    void sendsTheFactorOnceAllControlPlanesCanRecoverIt(int level, int factor) {
+        var mark = new ClusterMark(new Level(level), new ClusterId(7));
+        var state =
+                STATE.apply(STATE.lastEntry().next(1), List.of(new StateRecord.ClusterPut(mark)));
+        var snapshot =
+                new ClusterSnapshot(state, Observed.since(0), 0, Duration.ZERO, Instant.EPOCH);
+
+        var response = NodeReports.toWire(snapshot, report(LEADER, Role.LEADER, 0), List.of(), 0);
+
+        assertThat(response.getReplicationFactor()).isEqualTo(factor);
     }
 
     private static NodeReport report(Node node, Role role, long applied) {
