@@ -70,6 +70,7 @@ public final class Kvasir {
         COMMANDS.put("table", TableCommand.class);
         COMMANDS.put("index", IndexCommand.class);
         COMMANDS.put("item", ItemCommand.class);
+        COMMANDS.put("bulk", BulkCommand.class);
         COMMANDS.put("sql", SqlCommand.class);
         COMMANDS.put("stream", StreamCommand.class);
         COMMANDS.put("backup", BackupCommand.class);
@@ -83,7 +84,6 @@ public final class Kvasir {
         COMMANDS.put("operations", OperationsCommand.class);
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("export", ExportCommand.class);
-        COMMANDS.put("bulk", BulkCommand.class);
         COMMANDS.put("rehearse", TrainingRunCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("help", HelpCommand.class);
