@@ -44,8 +44,7 @@ public final class ActionExecutor {
     private final Assignments assignments;
     private final PartitionWork work;
 
-    /// Separate from `work`: callers wait for table rules, and a membership change can take as long
-    /// as a snapshot transfer.
+    /// Separate from `work`: callers wait for table rules.
     private final PartitionWork rulesWork;
 
     private final Memberships memberships;
@@ -145,6 +144,7 @@ public final class ActionExecutor {
     private void carryOut(List<Action> actions, long nowNanos) {
         Set<PartitionId> made = made(actions);
         replicas.prepare(made);
+        memberships.retain(actions);
         List<Action.TransferLeadership> transfers = new ArrayList<>();
         for (Action action : actions) {
             boolean now =
@@ -152,6 +152,12 @@ public final class ActionExecutor {
                         case Action.StartInitial(Partition partition, var _) ->
                                 made.contains(partition.id());
                         case Action.Join(Partition partition) -> made.contains(partition.id());
+                        case Action.Split(PartitionId partition, var _) ->
+                                !memberships.isChanging(partition);
+                        case Action.Merge(PartitionId partition, var _) ->
+                                !memberships.isChanging(partition);
+                        case Action.TransferLeadership(PartitionId partition, var _) ->
+                                !memberships.isChanging(partition);
                         default -> true;
                     };
             if (now) {

@@ -4,11 +4,13 @@ import io.kvasir.model.cluster.Node;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.node.assignment.Action;
 import io.kvasir.node.assignment.Desired;
 import io.kvasir.node.assignment.Origin;
 import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.MoveSteps.Step;
 import io.kvasir.node.replica.RecoverySeed;
+import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.replication.Member;
@@ -16,8 +18,11 @@ import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +35,12 @@ final class Memberships {
     private final Assignments assignments;
     private final PartitionWork work;
     private final MoveSteps moves;
+
+    private record Change(List<ReplicaId> members, CompletableFuture<?> done) {}
+
+    /// Separate from `work`: a change can take hours, and must not delay leadership transfers or
+    /// the deletion of tables.
+    private final Map<PartitionId, Change> changes = new HashMap<>();
 
     /// @param moves notified of the steps that leaders take
     Memberships(Replicas replicas, Assignments assignments, PartitionWork work, MoveSteps moves) {
@@ -88,32 +99,49 @@ final class Memberships {
                 .map(address -> new Member(replica, address));
     }
 
+    boolean isChanging(PartitionId partition) {
+        return changes.containsKey(partition);
+    }
+
+    /// Forgets finished changes, and aborts those that are no longer planned.
+    void retain(List<Action> planned) {
+        changes.values().removeIf(change -> change.done().isDone());
+        changes.forEach((partition, change) -> {
+            Replica replica = replicas.get(partition);
+            if (replica != null
+                    && !planned.contains(new Action.ChangeMembers(partition, change.members()))) {
+                replica.log().abortMembershipChange();
+            }
+        });
+    }
+
     void change(PartitionId partition, List<ReplicaId> to) {
-        work.begin(
-                partition,
-                replica -> {
-                    List<Member> members = new ArrayList<>();
-                    for (ReplicaId each : to) {
-                        Optional<Member> member =
-                                present(replica.status(), each).or(() -> member(each));
-                        if (member.isEmpty()) {
-                            work.warnOnce(partition, "the address of " + each + " is unknown");
-                            return null;
-                        }
-                        members.add(member.get());
-                    }
-                    LOG.info("partition {}: changing its members to {}", partition, to);
-                    boolean more = to.size() > replica.status().members().size();
-                    moves.reached(more ? Step.ADDING : Step.REMOVING, partition);
-                    return replica.log()
-                            .changeMembers(members)
-                            .thenAccept(result -> {
-                                log(partition, "membership change", result);
-                                if (result instanceof MembershipResult.Done) {
-                                    moves.reached(more ? Step.ADDED : Step.REMOVED, partition);
-                                }
-                            });
-                });
+        Replica replica = replicas.get(partition);
+        if (replica == null || isChanging(partition) || work.isInFlight(partition)) {
+            return;
+        }
+        List<Member> members = new ArrayList<>();
+        for (ReplicaId each : to) {
+            Optional<Member> member = present(replica.status(), each).or(() -> member(each));
+            if (member.isEmpty()) {
+                work.warnOnce(partition, "the address of " + each + " is unknown");
+                return;
+            }
+            members.add(member.get());
+        }
+        LOG.info("partition {}: changing its members to {}", partition, to);
+        boolean more = to.size() > replica.status().members().size();
+        moves.reached(more ? Step.ADDING : Step.REMOVING, partition);
+        CompletableFuture<?> done =
+                replica.log()
+                        .changeMembers(members)
+                        .thenAccept(result -> {
+                            log(partition, "membership change", result);
+                            if (result instanceof MembershipResult.Done) {
+                                moves.reached(more ? Step.ADDED : Step.REMOVED, partition);
+                            }
+                        });
+        changes.put(partition, new Change(to, done));
     }
 
     /// Empty for a sole member: it may have changed its address, which no peer depended on.
