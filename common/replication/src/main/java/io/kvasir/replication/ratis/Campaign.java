@@ -84,6 +84,8 @@ final class Campaign {
 
     /// Blocks for a request on the connection that carries votes and transfers.
     void connect(RaftPeerId peer) {
+        // Ratis publishes a configuration before its transport knows the members.
+        context.server().getServerRpc().addRaftPeers(division.getRaftConf().getAllPeers());
         var _ = isFit(peer);
     }
 
