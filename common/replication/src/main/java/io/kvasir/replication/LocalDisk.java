@@ -17,6 +17,11 @@ public interface LocalDisk {
         return Long.MAX_VALUE;
     }
 
+    /// The bytes that can be written before the pressure is `FULL`.
+    default long spareBytes() {
+        return 0;
+    }
+
     /// Whether the unflushed state fits on the disk.
     default boolean mayFlush() {
         return true;

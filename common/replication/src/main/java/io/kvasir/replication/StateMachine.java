@@ -44,6 +44,10 @@ public interface StateMachine {
         return SnapshotProgress.WAITING;
     }
 
+    /// Makes a running `install` fail soon if its snapshot is older than this index. Must not
+    /// block.
+    default void cancelInstallBefore(long index) {}
+
     /// Reports a change of the group's leadership, on any replica. Called in order; must not block.
     void onLeadership(Leadership leadership);
 }

@@ -71,6 +71,11 @@ final class DiskMonitor implements LocalDisk {
     }
 
     @Override
+    public long spareBytes() {
+        return pressure.isAtLeast(DiskPressure.FULL) ? 0 : freeBytes() - reserve.bytes();
+    }
+
+    @Override
     public boolean mayFlush() {
         return mayFlush;
     }

@@ -380,6 +380,14 @@ final class PartitionStateMachine implements StateMachine {
     }
 
     @Override
+    public void cancelInstallBefore(long index) {
+        ReplicaImport incoming = copying;
+        if (incoming != null) {
+            incoming.requireIndex(index);
+        }
+    }
+
+    @Override
     public synchronized void onLeadership(Leadership leadership) {
         if (listener == null) {
             missed = leadership;

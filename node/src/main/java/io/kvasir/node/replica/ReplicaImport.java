@@ -25,6 +25,7 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
     private @Nullable Bytes lastKey;
     private long received;
     private volatile long bytes;
+    private volatile long indexMin;
     private boolean complete;
 
     ReplicaImport(StagedSnapshot snapshot) {
@@ -33,6 +34,12 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
 
     @Override
     public void accept(ReplicaChunk chunk) throws IOException {
+        LogPosition at = position;
+        if (at != null && at.index() < indexMin) {
+            throw new IOException(
+                    "the snapshot at index %d is outdated: the leader's log continues only from %d"
+                            .formatted(at.index(), indexMin));
+        }
         switch (chunk.getChunkCase()) {
             case HEADER -> header(chunk.getHeader());
             case RECORDS -> records(chunk.getRecords());
@@ -108,6 +115,11 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
     /// The bytes of keys and values received so far.
     long bytes() {
         return bytes;
+    }
+
+    /// Rejects further chunks if the snapshot is older than this.
+    void requireIndex(long index) {
+        indexMin = index;
     }
 
     SnapshotProgress progress() {

@@ -2,13 +2,17 @@ package io.kvasir.replication.progress;
 
 import io.kvasir.replication.SnapshotProgress;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// The state machine of one follower, on its leader (decision 5). Only progress renews a follower's
 /// hold on the log, so a transfer may take any time, and one that stalls soon costs nothing.
 ///
 /// @param copied the last snapshot progress that renewed the hold
-/// @param lagMin the fewest entries that the follower has lacked in this catch-up
-public record Progress(State state, Hold hold, SnapshotProgress copied, long lagMin) {
+/// @param round the start of the current round of a catch-up
+public record Progress(State state, Hold hold, SnapshotProgress copied, @Nullable Round round) {
+    /// A follower gains on its leader if it lacks fewer entries after a round than before.
+    public record Round(long lag, long begunNanos) {}
+
     public enum State {
         /// Its position is unconfirmed, or it is silent: few entries are read from disk for it.
         PROBE,
@@ -55,53 +59,58 @@ public record Progress(State state, Hold hold, SnapshotProgress copied, long lag
     /// Entries take space twice between their flush and their purge, but only this many at a time.
     static final long UNPURGED_BYTES_MAX = 32 << 20;
 
-    private static final long UNKNOWN = Long.MAX_VALUE;
+    private static final int ROUNDS_PER_HOLD = 9;
 
     public static final Progress INITIAL =
-            new Progress(State.PROBE, Hold.NONE, SnapshotProgress.WAITING, UNKNOWN);
+            new Progress(State.PROBE, Hold.NONE, SnapshotProgress.WAITING, null);
 
-    /// @param renewedUntilNanos the end of a hold that this observation renews
-    public Progress next(Observation seen, long renewedUntilNanos) {
+    /// @param holdNanos how long a hold lasts without progress
+    public Progress next(Observation seen, long nowNanos, long holdNanos) {
         SnapshotProgress snapshot = seen.report().snapshot();
         if (snapshot != null) {
-            return installing(snapshot, seen, renewedUntilNanos);
+            return installing(snapshot, seen, nowNanos + holdNanos);
         }
         if (!seen.logReaches()) {
             // It may have just finished its snapshot.
             return to(State.AWAIT_SNAPSHOT, hold);
         }
         if (seen.report().isLowOnSpace() && !(seen.needed() && fits(seen))) {
-            return to(State.PAUSED, Hold.NONE);
+            // A disk is fullest just as a snapshot ends.
+            return to(State.PAUSED, hold);
         }
         if (!seen.responsive() || seen.matchIndex() < 0) {
-            return to(State.PROBE, hold);
+            return new Progress(State.PROBE, hold, copied, round);
         }
         return seen.lag() < CLOSE_ENTRIES_MAX && !seen.lacksMoreThan().test(CLOSE_BYTES_MAX)
                 ? to(State.REPLICATE, Hold.NONE)
-                : catchingUp(seen, renewedUntilNanos);
+                : catchingUp(seen, nowNanos, holdNanos);
     }
 
     private Progress installing(
             SnapshotProgress snapshot, Observation seen, long renewedUntilNanos) {
         if (!snapshot.hasBegun() || snapshot.index() + 1 < seen.firstIndex()) {
-            return new Progress(State.AWAIT_SNAPSHOT, Hold.NONE, snapshot, UNKNOWN);
+            return new Progress(State.AWAIT_SNAPSHOT, Hold.NONE, snapshot, null);
         }
         Hold held = snapshot.equals(copied) ? hold : new Hold(snapshot.index(), renewedUntilNanos);
-        return new Progress(State.SNAPSHOT, held, snapshot, UNKNOWN);
+        return new Progress(State.SNAPSHOT, held, snapshot, null);
     }
 
-    private Progress catchingUp(Observation seen, long renewedUntilNanos) {
-        Hold held = hold;
-        if (lagMin != UNKNOWN && seen.lag() < lagMin) {
-            held = new Hold(seen.matchIndex(), renewedUntilNanos);
-        } else if (seen.matchIndex() > hold.index()) {
-            held = new Hold(seen.matchIndex(), hold.untilNanos());
+    private Progress catchingUp(Observation seen, long nowNanos, long holdNanos) {
+        Hold held =
+                seen.matchIndex() > hold.index()
+                        ? new Hold(seen.matchIndex(), hold.untilNanos())
+                        : hold;
+        if (round != null && nowNanos - round.begunNanos() < holdNanos / ROUNDS_PER_HOLD) {
+            return new Progress(State.CATCH_UP, held, copied, round);
         }
-        return new Progress(State.CATCH_UP, held, copied, Math.min(lagMin, seen.lag()));
+        if (round != null && seen.lag() < round.lag()) {
+            held = new Hold(seen.matchIndex(), nowNanos + holdNanos);
+        }
+        return new Progress(State.CATCH_UP, held, copied, new Round(seen.lag(), nowNanos));
     }
 
     private Progress to(State next, Hold held) {
-        return new Progress(next, held, copied, UNKNOWN);
+        return new Progress(next, held, copied, null);
     }
 
     private static boolean fits(Observation seen) {

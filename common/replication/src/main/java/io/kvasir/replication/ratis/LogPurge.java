@@ -1,6 +1,7 @@
 package io.kvasir.replication.ratis;
 
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.progress.Hold;
 import io.kvasir.replication.progress.LogHolds;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
@@ -10,6 +11,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +28,7 @@ final class LogPurge {
     private final FlushSchedule flush;
     private final FollowerTaps followers;
     private final EntryMemory memory;
+    private final LocalDisk disk;
     private final BooleanSupplier closing;
     private final PurgeSteps steps = new PurgeSteps();
 
@@ -45,12 +49,13 @@ final class LogPurge {
             GroupId group,
             FlushSchedule flush,
             FollowerTaps followers,
-            EntryMemory memory,
+            ServerContext context,
             BooleanSupplier closing) {
         this.group = group;
         this.flush = flush;
         this.followers = followers;
-        this.memory = memory;
+        this.memory = context.entries();
+        this.disk = context.config().disk();
         this.closing = closing;
     }
 
@@ -60,11 +65,11 @@ final class LogPurge {
         expired = flush.purgeableIndex(memory.retainedEntriesMax());
     }
 
-    private synchronized long purgeableIndex() {
+    private synchronized long purgeableIndex(RaftLog log) {
         Hold hold = followers.holds().oldestFrom(first, System.nanoTime());
         long wanted = closing.getAsBoolean() ? 0 : Math.max(0, expired - hold.index());
         boolean fitsHeap = HELD_ENTRIES.get() - held + wanted <= EntryMemory.heldEntriesMax();
-        boolean affordable = fitsHeap && !flush.isDiskTight();
+        boolean affordable = fitsHeap && (wanted == 0 || fitsDisk(log, hold));
         if (held > 0 && wanted > 0 && !affordable) {
             LOG.warn(
                     "{}: the {} is too small to hold {} more log entries; a lagging replica may need another snapshot",
@@ -74,6 +79,12 @@ final class LogPurge {
         }
         setHeld(affordable ? wanted : 0);
         return LogHolds.purgeable(hold, expired, trimmableIndex(), affordable);
+    }
+
+    /// On a tight disk, held entries may take only as much space as they leave for writes.
+    private boolean fitsDisk(RaftLog log, Hold hold) {
+        return !flush.isDiskTight()
+                || !CachedEntries.exceed(log, hold.index() + 1, expired, disk.spareBytes());
     }
 
     private synchronized void setHeld(long entries) {
@@ -94,7 +105,7 @@ final class LogPurge {
     ///
     /// @param threads an executor that may block on the log's lock
     void next(RaftServer.Division replica, Executor threads) {
-        long purgeable = purgeableIndex();
+        long purgeable = purgeableIndex(replica.getRaftLog());
         steps.allow(first, purgeable);
         long allowed = flush.isDiskTight() && purgeable > trimmed ? purgeable : steps.next();
         trimmed = Math.max(trimmed, allowed);
@@ -109,7 +120,7 @@ final class LogPurge {
         }
         try {
             // An installing follower may have placed a hold on the log since.
-            long upTo = Math.min(allowed, purgeableIndex());
+            long upTo = Math.min(allowed, purgeableIndex(replica.getRaftLog()));
             if (upTo > 0) {
                 var _ =
                         replica.getRaftLog()

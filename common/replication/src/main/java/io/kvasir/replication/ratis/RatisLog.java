@@ -124,8 +124,7 @@ final class RatisLog implements ReplicatedLog {
                         _ -> allowPurge(),
                         context.fatal(),
                         context.metrics());
-        this.purge =
-                new LogPurge(group, flush, followers, context.entries(), () -> closing || stopped);
+        this.purge = new LogPurge(group, flush, followers, context, () -> closing || stopped);
         this.view = new ReplicaView(self, leadership, followers, flush);
         this.recent = new RecentEntries(context.entries()::groupBytes);
         this.backlog = new ApplyBacklog(this::appliedIndex, context.entries()::windowBytes);

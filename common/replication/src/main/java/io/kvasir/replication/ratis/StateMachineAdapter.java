@@ -378,20 +378,20 @@ final class StateMachineAdapter extends BaseStateMachine
         if (now.hasBegun()) {
             running.progress = now;
         }
-        if (replaced) {
-            return new SnapshotProgress(applied.index(), Long.MAX_VALUE);
-        }
+
         return running.pulling ? running.progress : SnapshotProgress.WAITING;
     }
 
-    /// During an installation, Ratis fails the notifications of a new leader whose log is longer.
+    /// Reconciles a notification with the running installation. Its transfer is cancelled if the
+    /// leader no longer has the entries after it.
     InstallSnapshotRequestProto continuing(InstallSnapshotRequestProto notification) {
         Installation running = installation;
-        if (running == null
-                || notification.getNotification().getFirstAvailableTermIndex().getIndex()
-                        >= running.first.getIndex()) {
+        long first = notification.getNotification().getFirstAvailableTermIndex().getIndex();
+        state.cancelInstallBefore(first - 1);
+        if (running == null || first >= running.first.getIndex()) {
             return notification;
         }
+        // Ratis would fail the notifications of a new leader whose log is longer.
         var continued = notification.toBuilder();
         continued.getNotificationBuilder().setFirstAvailableTermIndex(running.first.toProto());
         return continued.build();
@@ -423,7 +423,9 @@ final class StateMachineAdapter extends BaseStateMachine
         Installation running = Objects.requireNonNull(installation);
         running.pulling = true;
         try {
-            return state.install(currentLeader().orElse(source), atLeast);
+            LogPosition installed = state.install(currentLeader().orElse(source), atLeast);
+            running.progress = new SnapshotProgress(installed.index(), Long.MAX_VALUE);
+            return installed;
         } catch (IOException e) {
             running.pulling = false;
             listener.notInstalled();

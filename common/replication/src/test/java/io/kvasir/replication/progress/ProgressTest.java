@@ -106,7 +106,7 @@ final class ProgressTest {
                             needed,
                             bytes -> (commit - match) * ENTRY_BYTES > bytes,
                             new FollowerReport(disk, freeBytes, snapshot));
-            progress = progress.next(seen, now + STALL);
+            progress = progress.next(seen, now, STALL);
             leader.holds.update("follower", progress);
             if (progress.notifies(seen) && snapshot == null) {
                 snapshot = SnapshotProgress.WAITING;
@@ -171,6 +171,22 @@ final class ProgressTest {
     }
 
     @Test
+    void copySurvivesABriefLackOfSpaceAndABurstOfWrites() {
+        eachSeed(group -> {
+            group.run(group.copySteps);
+            group.disk = DiskPressure.LOW;
+            group.run(10);
+            group.disk = DiskPressure.NONE;
+            group.step();
+            group.commit += 1_000_000;
+            group.run(100_000);
+
+            assertThat(group.match).isEqualTo(group.commit);
+            assertThat(group.copies).isEqualTo(1);
+        });
+    }
+
+    @Test
     void stalledCopyLosesItsHoldAlsoIfItIsAddedAgain() {
         eachSeed(group -> {
             group.run(group.random.nextInt(60, group.copySteps));
@@ -205,7 +221,7 @@ final class ProgressTest {
     }
 
     @Test
-    void noFollowerHoldsLogOnATightDisk() {
+    void noFollowerHoldsLogThatIsUnaffordable() {
         eachSeed(group -> {
             for (int i = 0; i < 50; i++) {
                 group.affordable = group.random.nextBoolean();

@@ -5,6 +5,8 @@ import static io.kvasir.replication.ratis.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvasir.model.cluster.DiskPressure;
+import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.TestCluster.Node;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +38,7 @@ final class LongCopyIT {
             Node second = cluster.except(first).getFirst();
             Node added = addAfterPurge(cluster);
             var change = first.log.changeMembers(cluster.members());
-            await().atMost(LONG).until(() -> added.state.copying);
+            awaitHold(cluster);
             long snapshot = first.state.position().index();
 
             cluster.writeLarge("b", 24, 600_000);
@@ -91,6 +94,39 @@ final class LongCopyIT {
     }
 
     @Test
+    void tightDiskHoldsOnlyWhatItCanSpare() {
+        AtomicLong spare = new AtomicLong(1 << 30);
+        LocalDisk tight =
+                new LocalDisk() {
+                    @Override
+                    public DiskPressure pressure() {
+                        return DiskPressure.TIGHT;
+                    }
+
+                    @Override
+                    public long spareBytes() {
+                        return spare.get();
+                    }
+                };
+        try (TestCluster cluster =
+                TestCluster.of(1, root, config -> forgetful(config).withDisk(tight))) {
+            Node leader = cluster.leader();
+            addAfterPurge(cluster);
+            var _ = leader.log.changeMembers(cluster.members());
+            awaitHold(cluster);
+            long snapshot = leader.state.position().index();
+
+            cluster.writeLarge("b", 16, 600_000);
+            await().atMost(LONG)
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> firstIndex(cluster, leader) <= snapshot);
+
+            spare.set(1 << 20);
+            await().atMost(LONG).until(() -> firstIndex(cluster, leader) > snapshot);
+        }
+    }
+
+    @Test
     void failingCopiesHoldNoLog() {
         try (TestCluster cluster = TestCluster.of(1, root, LongCopyIT::forgetful)) {
             Node leader = cluster.leader();
@@ -110,6 +146,13 @@ final class LongCopyIT {
         added.create(List.of());
         added.state.installGate = copied;
         return added;
+    }
+
+    /// Waits for the first report of a transfer, until which only the retention protects its
+    /// entries.
+    private static void awaitHold(TestCluster cluster) {
+        RatisLog leader = (RatisLog) cluster.leader().log;
+        await().atMost(LONG).until(() -> leader.followers().isJoinProgressing(System.nanoTime()));
     }
 
     private static void writeUntilPurged(TestCluster cluster, List<Node> nodes) {

@@ -317,7 +317,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
                         bytes -> CachedEntries.exceed(log, next, committed, bytes),
                         report);
         Progress before = progress;
-        progress = before.next(seen, now + taps.stallNanos());
+        progress = before.next(seen, now, taps.stallNanos());
         if (!progress.hold().equals(before.hold())) {
             taps.holds().update(follower.getId().toString(), progress);
         }
