@@ -95,13 +95,12 @@ final class RepairDemo {
         Path script =
                 Path.of(System.getProperty("kvasir.libraries", "lib")).resolveSibling("kvasir");
         ProcessBuilder builder =
-                new ProcessBuilder(
+                server.processBuilder(
+                        List.of(
                                 script.toString(),
                                 server.role().command(),
                                 "--config",
-                                server.settings().toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(server.log().toFile()));
+                                server.settings().toString()));
         builder.environment()
                 .keySet()
                 .removeIf(name -> name.startsWith("KVASIR_") && !name.equals("KVASIR_JAVA_OPTS"));

@@ -165,6 +165,11 @@ public final class ServerProcess {
         return builder.start().pid();
     }
 
+    /// Prepares a command that runs as the server does: detached, and with its output in the log.
+    public ProcessBuilder processBuilder(List<String> command) {
+        return process.builder(command);
+    }
+
     private Starter.Program program() {
         return new Starter.Program(javaOptions(), arguments(), launch.environment());
     }
