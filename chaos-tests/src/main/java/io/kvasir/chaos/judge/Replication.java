@@ -19,6 +19,9 @@ public final class Replication {
     /// within this time.
     private static final long REJECTED_NANOS_MAX = 10_000_000_000L;
 
+    /// A copy must survive a pause of this length.
+    private static final long PAUSE_NANOS_MAX = 10_000_000_000L;
+
     /// Covers the delay with which logs are read.
     private static final long SLACK_NANOS = 1_000_000_000L;
 
@@ -77,6 +80,10 @@ public final class Replication {
         int lost = fault.kind().replicasLost();
         boolean reaches =
                 switch (fault.kind()) {
+                    case PAUSE_LEADER, PAUSE_FOLLOWER, PAUSE_MAJORITY, DISK_STALLED ->
+                            fault.names(node)
+                                    && fault.healedNanos() - fault.injectedNanos()
+                                            > PAUSE_NANOS_MAX;
                     // Heavy loss breaks connections.
                     case PACKET_LOSS -> fault.names(node);
                     // Their targets are not lists of nodes.

@@ -47,6 +47,14 @@ class ReplicationTest {
     }
 
     @Test
+    void onlyLongPauseExcusesRepeat() {
+        assertThat(mayRepeat(ABANDONED, fault(FaultKind.PAUSE_LEADER, "node-2", 140, 145)))
+                .isFalse();
+        assertThat(mayRepeat(ABANDONED, fault(FaultKind.PAUSE_LEADER, "node-2", 140, 160)))
+                .isTrue();
+    }
+
+    @Test
     void changeOfLeaderExcusesNothing() {
         assertThat(
                         mayRepeat(
