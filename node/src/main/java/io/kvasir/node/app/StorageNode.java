@@ -241,8 +241,7 @@ public final class StorageNode implements AutoCloseable {
             heartbeats.start(config.timing().heartbeat(), reporter(hooks), this::reconcile);
             heartbeats.awaitFirstReport();
             startLoops(directory);
-            rpc.setServing(true);
-            logAddresses();
+            serve();
         } catch (RuntimeException | IOException e) {
             parts.close();
             throw e instanceof RuntimeException failure
@@ -260,7 +259,8 @@ public final class StorageNode implements AutoCloseable {
         diskMonitor.start(threads, parts, new Reclaimer(rocks));
     }
 
-    private void logAddresses() {
+    private void serve() {
+        rpc.setServing(true);
         LOG.info(
                 "node {} serves on {}, raft on {}, operators on {}:{}",
                 self,
