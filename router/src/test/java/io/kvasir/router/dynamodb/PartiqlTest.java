@@ -429,6 +429,18 @@ class PartiqlTest {
                 .contains(matches ? "Items" : "#ConditionalCheckFailed");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"NOT IN [1]", "IS NOT NULL", "NOT BETWEEN 1 AND 2"})
+    void checksTheCallsInANegatedCondition(String test) {
+        insert("x", 1, 0);
+
+        assertThat(
+                        execute(
+                                "SELECT * FROM music WHERE artist = 'x' AND year = 1 AND size() "
+                                        + test))
+                .contains("#ValidationException", "number of operands: 0");
+    }
+
     @Test
     void statementIsBoundedByItsOwnLimitsOnly() {
         insert("x", 1, 0);

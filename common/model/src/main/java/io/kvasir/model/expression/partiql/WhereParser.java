@@ -210,9 +210,8 @@ final class WhereParser {
         }
         if (reader.isAtCall()) {
             FunctionCall call = call();
-            return call.function() == Function.SIZE
-                    ? call
-                    : new Truth(checked(new Condition.Test(call)));
+            Condition test = checked(new Condition.Test(call));
+            return call.function() == Function.SIZE ? call : new Truth(test);
         }
         return new PathOperand(reader.path());
     }
