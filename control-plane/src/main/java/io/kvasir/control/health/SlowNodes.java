@@ -58,7 +58,7 @@ public final class SlowNodes {
         }
 
         private boolean isExcusedBy(NodeDelays delays) {
-            if (this == SYNCS && delays.syncMicros() > HUNG_MICROS) {
+            if (this == SYNCS && hangs(delays)) {
                 return false;
             }
             return delays.uptime().compareTo(this == RESPONSES ? COMPILING : STARTING) < 0
@@ -168,6 +168,7 @@ public final class SlowNodes {
                 .filter(Suspect::slow)
                 .sorted(
                         Comparator.comparingInt((Suspect each) -> -each.score())
+                                .thenComparing(each -> !hangs(all.get(each.node())))
                                 .thenComparing(each -> !slow.containsKey(each.node()))
                                 .thenComparing(Suspect::node))
                 .limit(Math.max(0, alive.size() - 1) / 2)
@@ -248,6 +249,10 @@ public final class SlowNodes {
                                 || each.getValue().uptime().compareTo(STARTING) < 0)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static boolean hangs(@Nullable NodeDelays delays) {
+        return delays != null && delays.syncMicros() > HUNG_MICROS;
     }
 
     private static boolean isOutlier(long micros, long median) {

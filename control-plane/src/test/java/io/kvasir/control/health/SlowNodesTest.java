@@ -213,6 +213,8 @@ class SlowNodesTest {
         assertThat(observed.health(first.id, nowNanos, SILENCE_MAX)).isEqualTo(NodeHealth.ALIVE);
 
         machines.forEach(each -> each.sync = 1_000);
+        machines.getLast().pause = SLOW;
+        assertThat(after(4)).containsExactly("n2");
         first.copying = true;
         first.sync = 6_000_000;
         assertThat(after(4)).containsExactly("n0");
