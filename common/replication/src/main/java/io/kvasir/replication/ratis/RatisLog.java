@@ -95,12 +95,8 @@ final class RatisLog implements ReplicatedLog {
         this.pending = new PendingAppends(group, config.appendWait().toNanos(), context.metrics());
         this.leadership =
                 new LeadershipTracker(config.self(), reported -> notifyLeadership(state, reported));
-        this.barrier =
-                new ReadIndex(
-                        group,
-                        new LeaderView(),
-                        config.electionTimeoutMax().toNanos(),
-                        context.metrics());
+        long timeoutNanos = config.electionTimeoutMax().toNanos();
+        this.barrier = new ReadIndex(group, new LeaderView(), timeoutNanos, context.metrics());
         this.followers =
                 new FollowerTaps(
                         barrier::round,
@@ -128,7 +124,7 @@ final class RatisLog implements ReplicatedLog {
         this.view = new ReplicaView(self, leadership, followers, flush);
         this.recent = new RecentEntries(context.entries()::groupBytes);
         this.backlog = new ApplyBacklog(this::appliedIndex, context.entries()::windowBytes);
-        this.watchdog = new Watchdog(config.electionTimeoutMax().toNanos());
+        this.watchdog = new Watchdog(timeoutNanos);
         this.fitness = new Fitness(group, context, followers);
         this.commands = new GroupCommands(raftGroup, context);
         this.adapter =
