@@ -100,17 +100,24 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
     }
 
     private RecoverPartitionsResponse plan(KvasirClient client, List<Long> ids)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         var request = RecoverPartitionsRequest.newBuilder().addAllPartitions(ids).build();
         for (boolean first = true; ; first = false) {
             RecoverPartitionsResponse plan = client.admin().recoverPartitions(request);
             if (plan.getPartitionsList().stream().noneMatch(PartitionRecovery::getSurveying)) {
                 return plan;
             }
+            List<String> failures =
+                    plan.getPartitionsList().stream()
+                            .flatMap(each -> each.getSurveyFailuresList().stream())
+                            .toList();
+            if (!failures.isEmpty()) {
+                throw new IOException(
+                        String.join("; ", failures)
+                                + ". Correct that, stop the node to do without its replica, or pass the IDs of other partitions");
+            }
             if (first) {
-                screen.err()
-                        .println(
-                                "waiting while nodes read their damaged replicas; their logs show any failure");
+                screen.err().println("waiting while nodes read their damaged replicas");
             }
             Thread.sleep(POLL);
         }
@@ -132,6 +139,10 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
                                 .formatted(
                                         salvage.getUnreadableRecords(),
                                         salvage.getUnreadableLogEntries()));
+        salvage.getLaggingNodesList()
+                .forEach(node ->
+                        out.println(
+                                "  not used: the sound replica on " + node + ", which lacks more"));
         for (DamagedRange range : salvage.getRangesList()) {
             out.printf(
                     "  lost or stale: items in [%s, %s) of %s%n",

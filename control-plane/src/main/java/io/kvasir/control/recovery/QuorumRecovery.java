@@ -36,9 +36,6 @@ public final class QuorumRecovery {
                     .thenComparingLong(each -> each.detail().getLastIndex())
                     .thenComparing(Survivor::replica);
 
-    /// A less damaged replica is preferred unless it lacks more entries than a follower under load.
-    private static final long LAG_ENTRIES_MAX = 256;
-
     private final ClusterSnapshot snapshot;
     private final SortedMap<PartitionId, List<Survivor>> survivors;
 
@@ -194,6 +191,19 @@ public final class QuorumRecovery {
         best.filter(Survivor::isDamaged)
                 .ifPresent(
                         each -> description.setSalvage(salvage(entry, each.report().getDamage())));
+        for (Survivor each : candidates) {
+            String node = each.replica().node().value();
+            if (!each.isDamaged() && description.hasSalvage()) {
+                description.getSalvageBuilder().addLaggingNodes(node);
+            } else if (!each.report().getDamage().getFailure().isEmpty()) {
+                description.addSurveyFailures(
+                        node
+                                + " cannot read "
+                                + each.partition()
+                                + ": "
+                                + each.report().getDamage().getFailure());
+            }
+        }
         PartitionOrigin source =
                 best.map(each -> new PartitionOrigin(each.partition(), each.epoch()))
                         .orElse(new PartitionOrigin(entry.id(), new Epoch(0)));
@@ -207,7 +217,7 @@ public final class QuorumRecovery {
                         snapshot.now()));
     }
 
-    /// A damaged replica that has lost its position and its log counts as far behind.
+    /// The replica that loses least, counting a log entry that it lacks like an unreadable record.
     private static Optional<Survivor> best(List<Survivor> candidates) {
         long newest =
                 candidates.stream()
@@ -216,8 +226,10 @@ public final class QuorumRecovery {
                         .map(Survivor::lastIndex)
                         .orElse(0L);
         return candidates.stream()
-                .filter(each -> each.lastIndex() + LAG_ENTRIES_MAX >= newest)
-                .min(Comparator.comparingLong(Survivor::harm).thenComparing(BY_LOG.reversed()));
+                .min(
+                        Comparator.comparingLong((Survivor each) ->
+                                        each.harm() + Math.max(0, newest - each.lastIndex()))
+                                .thenComparing(BY_LOG.reversed()));
     }
 
     private Salvage salvage(PartitionEntry entry, ReplicaDamage damage) {

@@ -46,7 +46,11 @@ record Survivor(ReplicaId replica, ReplicaReport report) {
             Node node = ClusterCodec.fromWire(heartbeat.getNode());
             heartbeat.getDamagedList().stream()
                     .map(report -> new Survivor(new ReplicaId(node.id(), node.storageId()), report))
-                    .filter(each -> each.isSurveying() || each.lastIndex() > 0)
+                    .filter(each ->
+                            each.isSurveying()
+                                    || each.lastIndex() > 0
+                                    || (each.report.getDamage().getRecords() > 0
+                                            && !each.report.getDamage().getStoreLost()))
                     .forEach(found::add);
         }
         return found;

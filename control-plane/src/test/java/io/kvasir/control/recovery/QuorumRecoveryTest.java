@@ -125,7 +125,7 @@ class QuorumRecoveryTest {
     @Test
     void prefersASoundReplicaToADamagedOne() {
         PartitionRecovery result =
-                replace(P1, heartbeat(0, oneOfFour(1, 4999)), damaged(1, 5000, 8));
+                replace(P1, heartbeat(0, oneOfFour(1, 4000)), damaged(1, 5000, 100_000));
         assertThat(result.getSurvivor()).isEqualTo("n0");
         assertThat(result.hasSalvage()).isFalse();
     }
@@ -133,8 +133,24 @@ class QuorumRecoveryTest {
     @Test
     void waitsForTheSurveyOfEveryDamagedReplica() {
         HeartbeatRequest.Builder reading = damaged(1, 0, 0).toBuilder();
-        reading.getDamagedBuilder(0).getDamageBuilder().clear();
-        assertThat(replace(P1, damaged(0, 5000, 8), reading.build()).getSurveying()).isTrue();
+        reading.getDamagedBuilder(0).getDamageBuilder().clear().setFailure("denied");
+        PartitionRecovery result = replace(P1, damaged(0, 5000, 8), reading.build());
+        assertThat(result.getSurveying()).isTrue();
+        assertThat(result.getSurveyFailuresList()).containsExactly("n1 cannot read p1: denied");
+    }
+
+    @Test
+    void namesASoundReplicaThatLacksMore() {
+        assertThat(
+                        replace(P1, heartbeat(0, oneOfFour(1, 100)), damaged(1, 5000, 8))
+                                .getSalvage()
+                                .getLaggingNodesList())
+                .containsExactly("n0");
+    }
+
+    @Test
+    void salvagesAStoreThatHasLostItsLogAndPosition() {
+        assertThat(replace(P1, damaged(1, 0, 8)).getSurvivor()).isEqualTo("n1");
     }
 
     private static HeartbeatRequest damaged(int node, long lastIndex, long records) {

@@ -69,7 +69,9 @@ public final class Salvager {
             orders.remove(partition);
         });
         for (PartitionId partition : replicas.damaged()) {
-            if (!surveys.containsKey(partition)) {
+            if (!surveys.getOrDefault(partition, ReplicaReport.getDefaultInstance())
+                    .getDamage()
+                    .getSurveyed()) {
                 run(partition, source -> surveys.put(partition, source.survey()));
             }
         }
@@ -86,6 +88,9 @@ public final class Salvager {
         } catch (IOException | RuntimeException e) {
             LOG.warn("the damaged partition {} cannot be salvaged now", partition, e);
             paused = PAUSED_SWEEPS;
+            ReplicaReport.Builder failed = ReplicaReport.newBuilder();
+            failed.getDamageBuilder().setFailure(e.toString());
+            surveys.putIfAbsent(partition, failed.build());
         }
     }
 

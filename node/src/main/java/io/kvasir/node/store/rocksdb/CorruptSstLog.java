@@ -46,6 +46,13 @@ final class CorruptSstLog {
                     .map(MatchResult::group)
                     .filter(table -> !RocksScrub.isIntact(database.resolve(table)))
                     .forEach(tables::add);
+            // Older builds drop the partitions of all listed files. A name lost here is found
+            // again.
+            try {
+                Files.write(file, tables);
+            } catch (IOException e) {
+                LOG.warn("cannot rewrite {}", file, e);
+            }
         }
     }
 

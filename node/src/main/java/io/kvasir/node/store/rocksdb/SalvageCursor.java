@@ -22,6 +22,7 @@ import org.rocksdb.Status;
 /// within it.
 final class SalvageCursor implements AutoCloseable {
     private static final int BLOCK_BYTES_MIN = 4096;
+    private static final int RECORD_BYTES_ASSUMED = 100;
 
     private final SstFileMetaData file;
     private final Options options;
@@ -33,11 +34,15 @@ final class SalvageCursor implements AutoCloseable {
     private @Nullable Bytes value;
     private long read;
 
+    /// The number of values in the file; a guess until it opens.
+    private long values;
+
     SalvageCursor(SstFileMetaData file, Options options, ReadOptions reading) {
         this.file = file;
         this.options = options;
         this.reading = reading;
         this.key = Bytes.ofOwned(file.smallestKey());
+        this.values = file.size() / RECORD_BYTES_ASSUMED;
     }
 
     Bytes key() {
@@ -54,7 +59,7 @@ final class SalvageCursor implements AutoCloseable {
     }
 
     long lostRecords() {
-        return gaps.isEmpty() ? 0 : Math.max(1, file.numEntries() - read);
+        return gaps.isEmpty() ? 0 : Math.max(1, values - read);
     }
 
     /// Doubts the whole file if the database cannot open it, since its deletions then have no
@@ -104,6 +109,8 @@ final class SalvageCursor implements AutoCloseable {
         reader = new SstFileReader(options);
         try {
             reader.open(path());
+            var properties = reader.getTableProperties();
+            values = properties.getNumEntries() - properties.getNumDeletions();
         } catch (RocksDBException e) {
             requireCorruption(e);
             return null;

@@ -73,6 +73,7 @@ class DamagedStoreTest {
         flip(file, Files.size(file) / 2);
         try (RocksNodeStore stores = open()) {
             assertThat(stores.isDamaged(DAMAGED)).as("restored").isFalse();
+            assertThat(directory.resolve("damaged-tables")).isEmptyFile();
         }
     }
 
@@ -134,6 +135,8 @@ class DamagedStoreTest {
             assertThatThrownBy(() -> stores.open(DAMAGED).get(key(0), Tier.DISK))
                     .isInstanceOf(CorruptionException.class);
             assertThat(salvaged(stores)).isEqualTo(older);
+            assertThat(stores.salvage(DAMAGED, () -> true).orElseThrow().survey().records())
+                    .isGreaterThanOrEqualTo(KEYS / 5);
         }
     }
 
