@@ -9,6 +9,7 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.Assignment;
 import io.kvasir.replication.ReplicaStatus;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +104,14 @@ class SecondFaultTest {
         cluster.silence(4);
 
         requirePlanned(0, 1, 2, 4);
+    }
+
+    @Test
+    void removesTheCorruptReplicaThatNoLongerFollowsFirst() {
+        IntStream.of(2, 3, 4).forEach(cluster::corrupt);
+        cluster.lag(4);
+
+        requirePlanned(0, 1, 2, 3);
     }
 
     @Test

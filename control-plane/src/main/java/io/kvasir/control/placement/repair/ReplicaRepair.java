@@ -67,7 +67,7 @@ public final class ReplicaRepair {
 
     private void consider(PartitionView seen) {
         PartitionEntry entry = seen.entry();
-        Optional<ReplicaId> lost = firstLost(entry).or(() -> firstCorrupt(entry));
+        Optional<ReplicaId> lost = firstLost(entry).or(() -> firstCorrupt(seen));
         boolean complete = entry.replicas().size() >= factor;
         if (lost.isEmpty() && complete) {
             noteSilentNodes(entry);
@@ -129,13 +129,18 @@ public final class ReplicaRepair {
         return Optional.empty();
     }
 
-    private Optional<ReplicaId> firstCorrupt(PartitionEntry entry) {
-        for (ReplicaId replica : entry.replicas()) {
-            if (overview.isCorrupt(entry.id(), replica)) {
-                return Optional.of(replica);
+    /// One that still follows its leader comes last, because the quorum may need it.
+    private Optional<ReplicaId> firstCorrupt(PartitionView seen) {
+        Optional<ReplicaId> following = Optional.empty();
+        for (ReplicaId replica : seen.entry().replicas()) {
+            if (overview.isCorrupt(seen.id(), replica)) {
+                if (seen.group() == null || !seen.group().isFollowedBy(replica)) {
+                    return Optional.of(replica);
+                }
+                following = following.or(() -> Optional.of(replica));
             }
         }
-        return Optional.empty();
+        return following;
     }
 
     /// Waits for all others or a sound majority to catch up, since a corrupt replica may hold
