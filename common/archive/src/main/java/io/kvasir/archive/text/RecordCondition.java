@@ -41,6 +41,9 @@ public record RecordCondition(
         if (!expression.isEmpty()) {
             return Optional.of(new RecordCondition(expression, names, values));
         }
+        if (members.get(EXPRESSION) instanceof StringValue) {
+            throw new InvalidArgumentException(EXPRESSION + " must not be empty");
+        }
         if (!names.isEmpty() || !values.isEmpty()) {
             throw new InvalidArgumentException("the record has placeholders, but no " + EXPRESSION);
         }

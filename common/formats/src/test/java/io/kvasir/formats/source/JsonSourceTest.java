@@ -256,6 +256,7 @@ class JsonSourceTest {
             strings = {
                 "'Expected':{'id':{'Exists':false}}",
                 "'ConditionExpression':{}",
+                "'ConditionExpression':''",
                 "'ExpressionAttributeNames':{'#n':'n'}"
             })
     void rejectsAConditionThatItCannotApply(String members) throws IOException {
