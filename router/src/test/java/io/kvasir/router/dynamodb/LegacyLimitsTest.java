@@ -32,6 +32,8 @@ class LegacyLimitsTest {
         assertThat(table.call("UpdateItem", KEY + "AttributeUpdates:" + fields)).isEmpty();
         assertThat(table.call("GetItem", KEY + projection).path("Item")).hasSize(2000);
         assertThat(table.call("Scan", filter + projection).at("/Items/0")).hasSize(2000);
+        assertThat(table.call("Scan", filter.replace("'1999'", "'-1'")).required("Items"))
+                .isEmpty();
         assertThat(table.call("DeleteItem", KEY + "Expected:" + fields)).isEmpty();
     }
 

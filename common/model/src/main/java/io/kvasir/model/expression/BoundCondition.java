@@ -1,5 +1,6 @@
 package io.kvasir.model.expression;
 
+import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Condition.Comparator;
 import io.kvasir.model.expression.Operand.Constant;
@@ -9,7 +10,10 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.ItemOrder;
 import io.kvasir.model.table.Table;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable condition with resolved placeholders, ready to evaluate against items. Evaluation
@@ -18,9 +22,29 @@ public final class BoundCondition {
     private final Condition condition;
     private final List<Path> paths;
 
+    /// The values of each long IN, which a legacy filter can have thousands of.
+    private final IdentityHashMap<Condition, Set<AttributeValue>> hashed = new IdentityHashMap<>(0);
+
     public BoundCondition(Condition condition, List<Path> paths) {
         this.condition = condition;
         this.paths = paths;
+        hashLongLists(condition);
+    }
+
+    private void hashLongLists(Condition term) {
+        if (term instanceof Condition.And and) {
+            and.terms().forEach(this::hashLongLists);
+        } else if (term instanceof Condition.Or or) {
+            or.terms().forEach(this::hashLongLists);
+        } else if (term instanceof Condition.In in
+                && in.candidates().size() > Limits.IN_OPERANDS_MAX
+                && in.candidates().stream().allMatch(Constant.class::isInstance)) {
+            hashed.put(
+                    in,
+                    in.candidates().stream()
+                            .map(each -> ((Constant) each).value())
+                            .collect(Collectors.toSet()));
+        }
     }
 
     /// @param item `Item.EMPTY` if the item does not exist
@@ -49,7 +73,7 @@ public final class BoundCondition {
         KeyPaths.requireNone("Filter Expression", paths, order.keyNames());
     }
 
-    private static boolean test(Condition condition, Item item) {
+    private boolean test(Condition condition, Item item) {
         return switch (condition) {
             case Condition.Comparison(Comparator comparator, Operand left, Operand right) ->
                     compare(comparator, value(left, item), value(right, item));
@@ -60,6 +84,10 @@ public final class BoundCondition {
             }
             case Condition.In(Operand operand, List<Operand> candidates) -> {
                 @Nullable AttributeValue value = value(operand, item);
+                @Nullable Set<AttributeValue> constants = hashed.get(condition);
+                if (constants != null) {
+                    yield value != null && constants.contains(value);
+                }
                 yield value != null
                         && candidates.stream()
                                 .anyMatch(candidate -> value.equals(value(candidate, item)));
@@ -107,7 +135,7 @@ public final class BoundCondition {
         };
     }
 
-    private static boolean test(FunctionCall call, Item item) {
+    private boolean test(FunctionCall call, Item item) {
         @Nullable AttributeValue first = value(call.arguments().getFirst(), item);
         return switch (call.function()) {
             case ATTRIBUTE_EXISTS -> first != null;
@@ -132,7 +160,7 @@ public final class BoundCondition {
         };
     }
 
-    private static @Nullable AttributeValue value(Operand operand, Item item) {
+    private @Nullable AttributeValue value(Operand operand, Item item) {
         return switch (operand) {
             case PathOperand(Path path) -> path.in(item);
             case Constant(AttributeValue value) -> value;
