@@ -74,6 +74,7 @@ final class SmallCluster {
     private ClusterState state = ClusterState.EMPTY;
     private ZonePolicy zones = ZonePolicy.NONE;
     private Optional<NodeId> slow = Optional.empty();
+    private Duration slowSync = Duration.ZERO;
 
     void zones(ZonePolicy policy) {
         zones = policy;
@@ -169,6 +170,11 @@ final class SmallCluster {
 
     /// Gives this node, and no other, a slow disk.
     void slow(int index) {
+        slow(index, Duration.ofMillis(100));
+    }
+
+    void slow(int index, Duration sync) {
+        slowSync = sync;
         slow = Optional.of(node(index));
     }
 
@@ -263,7 +269,7 @@ final class SmallCluster {
     }
 
     private NodeDelays delays(NodeId node) {
-        long syncMicros = slow.equals(Optional.of(node)) ? 100_000 : 1_000;
+        long syncMicros = slow.equals(Optional.of(node)) ? slowSync.toNanos() / 1000 : 1_000;
         return new NodeDelays(
                 syncMicros, 0, 0, Map.of(), Map.of(), Duration.ofHours(1), false, false, false);
     }

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// The content of a node's heartbeats. It builds a report from the node's components, and hands the
 /// control plane's response to them.
 public final class HeartbeatExchange {
+    /// A node that cannot carry out assignments for longer falls silent, so that it is replaced.
+    private static final Duration INTERIM_MAX = Duration.ofMinutes(1);
+
     private final Node node;
     private final Replicas replicas;
     private final IndexFeeder indexes;
@@ -84,7 +87,10 @@ public final class HeartbeatExchange {
         calling.lock();
         try {
             long sentNanos = link.nanoTime();
-            if (last == null || last.hasInventory() || sentNanos - lastNanos < overdue.toNanos()) {
+            if (last == null
+                    || last.hasInventory()
+                    || sentNanos - lastNanos < overdue.toNanos()
+                    || sentNanos - lastNanos > INTERIM_MAX.toNanos()) {
                 return;
             }
             ReplicaId self = new ReplicaId(node.id(), node.storageId());
