@@ -1,7 +1,6 @@
 package io.kvasir.control.placement.repair;
 
 import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Moves;
@@ -50,11 +49,6 @@ public final class NodeEvacuation {
                         node.id(),
                         "node " + node.id() + " has been silent for longer than repair-after",
                         true);
-            } else if (evacuation.isHung(node.id())) {
-                evacuation.evacuate(
-                        node.id(),
-                        "the disk of node " + node.id() + " has hung for longer than repair-after",
-                        false);
             }
         }
         for (NodeId node : overview.snapshot().state().draining()) {
@@ -64,22 +58,8 @@ public final class NodeEvacuation {
 
     private boolean isLost(NodeId node) {
         ClusterSnapshot snapshot = overview.snapshot();
-        return isOverdue(snapshot.observed().silentNanos(node, snapshot.nowNanos()));
-    }
-
-    private boolean isHung(NodeId node) {
-        return overview.snapshot()
-                .observed()
-                .report(node)
-                .flatMap(NodeReport::delays)
-                .filter(delays -> isOverdue(1000 * delays.syncMicros()))
-                .isPresent();
-    }
-
-    private boolean isOverdue(long nanos) {
-        return nanos
-                > Math.max(
-                        limits.repairAfter().toNanos(), overview.snapshot().silenceMax().toNanos());
+        return snapshot.observed().silentNanos(node, snapshot.nowNanos())
+                > Math.max(limits.repairAfter().toNanos(), snapshot.silenceMax().toNanos());
     }
 
     /// @param silent the node sends no heartbeats; it may still be replicating, if it is or was cut
