@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,6 +21,9 @@ final class PacketLoss {
 
     private static final int LOST_MIN = 6;
     private static final int USUAL_FACTOR = 6;
+
+    /// Applies to a node that is avoided already, so that noise on other paths does not clear it.
+    private static final int AVOIDED_FACTOR = 2;
 
     private PacketLoss() {}
 
@@ -38,12 +42,19 @@ final class PacketLoss {
                         node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(pings)));
         Map<NodeId, Outlier> outliers = new HashMap<>();
         byNode.forEach((node, own) ->
-                judge(node, own, paths).ifPresent(found -> outliers.put(node, found)));
+                judge(
+                                node,
+                                Objects.requireNonNull(all.get(node)).avoided()
+                                        ? AVOIDED_FACTOR
+                                        : USUAL_FACTOR,
+                                own,
+                                paths)
+                        .ifPresent(found -> outliers.put(node, found)));
         return outliers;
     }
 
     private static Optional<Outlier> judge(
-            NodeId node, List<Pings> own, Map<Set<NodeId>, Pings> paths) {
+            NodeId node, int factor, List<Pings> own, Map<Set<NodeId>, Pings> paths) {
         // Its worst path may lead to the node that is at fault.
         Pings seen = best(own, own.size() - 1);
         if (seen.lost() < LOST_MIN
@@ -59,7 +70,7 @@ final class PacketLoss {
                         .toList();
         Pings usual = best(others, (others.size() + 1) / 2);
         // Assumes one more loss, because a few pings without any prove little.
-        return seen.lossRate() > USUAL_FACTOR * usual.plus(new Pings(1, 1)).lossRate()
+        return seen.lossRate() > factor * usual.plus(new Pings(1, 1)).lossRate()
                 ? Optional.of(new Outlier(Cause.LOSS, percent(seen), percent(usual)))
                 : Optional.empty();
     }

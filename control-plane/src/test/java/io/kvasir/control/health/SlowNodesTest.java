@@ -183,6 +183,8 @@ class SlowNodesTest {
         assertThat(after(4)).isEqualTo(List.of("n0", "n1").subList(0, lossy));
         assertThat(observed.slowNodes().slow().get(first.id).describe())
                 .matches("packet loss delays .% of its pings .0% between other nodes.");
+        lose((lower, _) -> lower < lossy ? 0.08 : 0.02);
+        assertThat(after(60)).as("despite noise on the other paths").contains("n0");
         lose((_, _) -> 0);
         assertThat(after(30)).isEmpty();
     }
