@@ -65,6 +65,7 @@ final class RecoveredPartitions {
         map.getPartitionsList().forEach(each -> reserve(each.getId()));
         for (HeartbeatRequest heartbeat : heartbeats) {
             heartbeat.getReplicasList().forEach(each -> reserve(each.getPartition()));
+            heartbeat.getDamagedList().forEach(each -> reserve(each.getPartition()));
             for (Assignment each : heartbeat.getInventory().getAssignments().getAssignmentsList()) {
                 reserve(Math.max(each.getPartition().getId(), each.getSplit().getChild()));
                 assignments
@@ -79,6 +80,7 @@ final class RecoveredPartitions {
                 .filter(each -> !isMerged(each))
                 .sorted(byAuthority().reversed())
                 .forEach(this::place);
+        placeDamaged(Survivor.damaged(heartbeats), map);
         gaps().forEach(gap -> fill(gap, map));
     }
 
@@ -132,12 +134,42 @@ final class RecoveredPartitions {
                             + best.members()
                             + ", or run `kvasir partition recover` afterwards");
         }
-        List<Assignment> known = assignments.getOrDefault(best.partition(), List.of());
-        List<ReplicaId> replicas =
-                known.isEmpty()
-                        ? best.members()
-                        : ClusterCodec.fromWire(known.getLast().getPartition()).replicas();
-        add(best.partition(), isWhole ? best.epoch() : best.epoch().next(), free, replicas);
+        add(best, free, best.members());
+    }
+
+    /// Gives damaged replicas the keys that no sound one holds. A salvage finds them by their ids.
+    private void placeDamaged(List<Survivor> damaged, MapUpdate map) {
+        List<Survivor> candidates =
+                damaged.stream()
+                        .filter(each -> !survivors.containsKey(each.partition()))
+                        .sorted(byAuthority().reversed())
+                        .toList();
+        for (Survivor each : candidates) {
+            KeyRange free = each.report().hasRange() ? freeStart(each.range()) : null;
+            if (free != null && !isOlderThan(map, each)) {
+                findings.addRisks(
+                        each.partition()
+                                + " has only damaged replicas; start any missing nodes, or salvage it with `kvasir partition recover` afterwards");
+                add(
+                        each,
+                        free,
+                        each.members().isEmpty() ? List.of(each.replica()) : each.members());
+            }
+        }
+        for (Survivor each : candidates) {
+            if (!each.report().hasRange() && !gaps().isEmpty()) {
+                findings.addRisks(
+                        "the keys of the damaged replica of %s on %s are unknown; retry once the node has read it, or make sure that the map has this partition"
+                                .formatted(each.partition(), each.replica().node()));
+            }
+        }
+    }
+
+    private static boolean isOlderThan(MapUpdate map, Survivor replica) {
+        return map.getPartitionsList().stream()
+                .anyMatch(each ->
+                        each.getId() == replica.partition().value()
+                                && each.getEpoch() > replica.epoch().value());
     }
 
     /// The part of a range before the first key that is taken; null if there is none.
@@ -148,6 +180,17 @@ final class RecoveredPartitions {
         }
         Bytes next = byStart.higherKey(range.start());
         return next != null && range.contains(next) ? new KeyRange(range.start(), next) : range;
+    }
+
+    /// @param members the replicas, if no assignment names them
+    private void add(Survivor best, KeyRange free, List<ReplicaId> members) {
+        boolean isWhole = best.range().equals(free);
+        List<Assignment> known = assignments.getOrDefault(best.partition(), List.of());
+        List<ReplicaId> replicas =
+                known.isEmpty()
+                        ? members
+                        : ClusterCodec.fromWire(known.getLast().getPartition()).replicas();
+        add(best.partition(), isWhole ? best.epoch() : best.epoch().next(), free, replicas);
     }
 
     private void add(PartitionId id, Epoch epoch, KeyRange range, List<ReplicaId> replicas) {

@@ -172,6 +172,42 @@ class ClusterRecoveryTest {
     }
 
     @Test
+    void keepsADamagedPartitionThatTheMapLacksForSalvage() {
+        HeartbeatRequest node = besideP1(damaged(2, 9));
+        ClusterState state = recover(NO_TABLES, List.of(node));
+        assertThat(state.partitions()).containsOnlyKeys(new PartitionId(1), new PartitionId(2));
+        PartitionEntry entry = state.partitions().lastEntry().getValue();
+        assertThat(entry.range()).isEqualTo(range(9, 0));
+        assertThat(planner(state, node).propose(entry).description().hasSalvage()).isTrue();
+    }
+
+    @Test
+    void givesADamagedReplicaNoKeysOfASoundOne() {
+        assertThat(recover(NO_TABLES, List.of(besideP1(damaged(2, 5)))).partitions())
+                .doesNotContainKey(new PartitionId(2));
+    }
+
+    @Test
+    void namesADamagedReplicaWhoseKeysAreUnknown() {
+        List<HeartbeatRequest> nodes = List.of(besideP1(damaged(2, 9).clearRange()));
+        assertThat(ClusterRecovery.plan(NO_TABLES, nodes, NOW).findings().getRisksList().toString())
+                .contains("damaged replica of p2 on n0");
+    }
+
+    private static ReplicaReport.Builder damaged(int id, int start) {
+        ReplicaReport.Builder report = replica(id, 1, start, 0).clearAppliedIndex();
+        report.getDetailBuilder().clearMembers();
+        report.getDamageBuilder().setSurveyed(true).setRecords(1);
+        return report;
+    }
+
+    private static HeartbeatRequest besideP1(ReplicaReport.Builder damaged) {
+        return heartbeat(0, List.of(leading(replica(1, 2, 0, 9)))).toBuilder()
+                .addDamaged(damaged)
+                .build();
+    }
+
+    @Test
     void keepsTheRulesOfTheNodesWhateverTheAgeOfTheMap() {
         List<ClusterState> history = new ArrayList<>(List.of(withTable()));
         List<String> changes =
