@@ -49,6 +49,6 @@ final class OrphanedData {
                                         "keyspace",
                                         keyspaces.stream().map(KeyspaceId::new).toList())
                                 + " with items that belong to no table",
-                        "recover the control planes again, with an old data directory as --map, or with --adopt; see docs/DISASTER-RECOVERY.md"));
+                        "recover the control planes again, with an old data directory as --map, or with --adopt, then delete the tables that you do not need; see docs/DISASTER-RECOVERY.md"));
     }
 }

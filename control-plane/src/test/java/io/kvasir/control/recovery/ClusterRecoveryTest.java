@@ -320,6 +320,16 @@ class ClusterRecoveryTest {
     }
 
     @Test
+    void dropsOrphanedItemsOnceTheyAreAdoptedAndDeleted() {
+        ClusterState state =
+                run(
+                        recover(adopting(KEY), holding(whole())),
+                        List.of(new Command.DeleteTable(NAME, NOW)));
+        assertThat(state.droppingTables()).hasSize(1);
+        assertThat(state.tables().get(NAME).table().keyspace()).isEqualTo(KEYSPACE);
+    }
+
+    @Test
     void doesNotReviveADeletedTable() {
         assertThat(
                         recover(
