@@ -195,6 +195,18 @@ class JobCommandsTest {
         assertThat(run("table replica remove Orders eu --time-limit 20")).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ada --value :s=void, does not use :s",
+        "--all-items --name #s=Stage, does not use #s",
+        "--filter Stage=:st --value :st=void --value :s=x, does not use :s",
+        "ada --between 1 9 --between 2 3, one condition on the sort key"
+    })
+    void bulkDeleteIgnoresNoPartOfItsSelection(String selection, String error) {
+        assertThat(run("bulk delete Orders " + selection)).isEqualTo(2);
+        assertThat(err()).contains(error);
+    }
+
     private String restore(RestoreTableRequest request) {
         String table = request.getTargetTable();
         long timeMs =

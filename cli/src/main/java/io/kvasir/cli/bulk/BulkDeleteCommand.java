@@ -60,7 +60,8 @@ public final class BulkDeleteCommand implements Callable<Integer> {
     @Option(
             names = "--max-write-units",
             paramLabel = "N",
-            description = "Use at most N write units per second (default: no limit).")
+            description =
+                    "Use at most N write units and N read units per second (default: no limit).")
     private long maxWriteUnits;
 
     @Option(names = "--no-wait", description = "Return once the operation has started.")
@@ -121,7 +122,16 @@ public final class BulkDeleteCommand implements Callable<Integer> {
         if (filter != null && filter.isBlank()) {
             throw new InvalidArgumentException("--filter must not be empty");
         }
-        if (partitionKey == null && sortKey.isGiven()) {
+        List<String> unused = placeholders.unusedIn(filter == null ? "" : filter);
+        if (!unused.isEmpty()) {
+            throw new InvalidArgumentException(
+                    "--filter is missing or does not use " + String.join(", ", unused));
+        }
+        if (sortKey.count() > 1) {
+            throw new InvalidArgumentException(
+                    "a bulk delete takes one condition on the sort key; for a range use one --between");
+        }
+        if (partitionKey == null && sortKey.count() > 0) {
             throw new InvalidArgumentException(
                     "a condition on the sort key needs a partition key; for all partition keys, put it in --filter");
         }

@@ -3,6 +3,7 @@ package io.kvasir.cli.option;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.Expression;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /// Options that define the `#name` and `:value` placeholders of expressions.
@@ -40,6 +41,14 @@ public final class PlaceholderOptions {
             }
         }
         return expression;
+    }
+
+    /// The placeholders that are defined, but missing from an expression.
+    public List<String> unusedIn(String text) {
+        return Stream.of(names, values)
+                .flatMap(each -> parser.assignments(each).keySet().stream())
+                .filter(placeholder -> !uses(text, placeholder))
+                .toList();
     }
 
     private static boolean uses(String text, String placeholder) {

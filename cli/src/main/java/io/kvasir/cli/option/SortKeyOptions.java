@@ -39,10 +39,12 @@ public final class SortKeyOptions {
             description = "Sort key between the two values, inclusive.")
     private List<String> between = List.of();
 
-    public boolean isGiven() {
-        return !between.isEmpty()
-                || Stream.of(equalTo, below, atMost, above, atLeast, prefix)
-                        .anyMatch(Objects::nonNull);
+    /// The number of conditions given.
+    public long count() {
+        return between.size() / 2
+                + Stream.of(equalTo, below, atMost, above, atLeast, prefix)
+                        .filter(Objects::nonNull)
+                        .count();
     }
 
     public Query apply(Query query, KeyText keys) {
