@@ -49,7 +49,8 @@ public final class BulkDelete {
         return new BulkDelete(wire.toBuilder().setDryRun(true));
     }
 
-    /// Limits the write units per second, in the table and its indexes together; 0 for no limit.
+    /// Limits the write units per second, in the table and its indexes together, and separately the
+    /// read units; 0 for no limit.
     public BulkDelete maxWriteUnits(long perSecond) {
         return new BulkDelete(wire.toBuilder().setMaxWriteUnits(perSecond));
     }

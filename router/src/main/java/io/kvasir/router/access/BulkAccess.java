@@ -156,6 +156,11 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
         guard.recheck(Permission.s3(action, Resource.object(archive, key)));
     }
 
+    @Override
+    public boolean mayReadObject(String archive, String key) {
+        return guard.allows(Permission.s3("GetObject", Resource.object(archive, key)));
+    }
+
     /// Requires describing or cancelling an operation. The owner of a delete needs no Allow.
     ///
     /// @param job empty if it does not exist

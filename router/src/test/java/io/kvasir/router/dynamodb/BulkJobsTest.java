@@ -12,6 +12,7 @@ import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.bulk.BulkContext;
@@ -44,6 +45,7 @@ import io.kvasir.routing.request.Scan;
 import io.kvasir.routing.request.WriteOptions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -92,10 +94,13 @@ class BulkJobsTest {
     /// Runs after each write, with its number. What it throws replaces the write's outcome.
     private IntConsumer afterWrite = _ -> {};
 
+    private Runnable whileSleeping = () -> {};
+
     @AutoClose private GuardedTable table;
     private MemoryCluster cluster;
     private AccessControl control;
     private BulkJobs bulk;
+    private JobHandler handler;
 
     @BeforeEach
     void start(@TempDir Path directory) {
@@ -103,16 +108,26 @@ class BulkJobsTest {
         table.grant(ALL);
         cluster = table.endpoint().cluster();
         control = table.control(cluster);
+        startRouter(Archives.of(new Archive("main", bucket, Optional.empty())));
+    }
+
+    private void startRouter(Archives archives) {
         bulk =
                 new BulkJobs(
                         new BulkContext(
                                 jobs,
                                 this::execute,
                                 cluster,
-                                Archives.of(new Archive("main", bucket, Optional.empty())),
+                                archives,
                                 _ -> level,
                                 () -> nanos,
-                                time -> nanos += time.toNanos()));
+                                time -> {
+                                    nanos += time.toNanos();
+                                    if (time.isPositive()) {
+                                        whileSleeping.run();
+                                    }
+                                }));
+        handler = bulk.handler(owner -> BulkAccess.rights(Optional.of(control), owner));
     }
 
     @SuppressWarnings("unchecked")
@@ -364,6 +379,116 @@ class BulkJobsTest {
         assertThat(items()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void pagesWithoutMatchesDoNotEnlargeTheBatchThatACancellationCompletes(int rate) {
+        IntStream.range(100, 700).forEach(i -> store("ann", i, i < 400 ? "new" : "old"));
+        BulkJob job = startDelete(filtered(ofKey("ann"), "old").setMaxWriteUnits(rate));
+        atWrite(1, () -> bulk.cancel(job));
+
+        BulkOperation ended = finish(job);
+
+        assertThat(ended.getChangedItems()).isBetween(1L, rate == 0 ? 16L : 2L);
+        assertThat(ended.getReadItems()).isEqualTo(300 + ended.getChangedItems());
+        assertThat(items()).hasSize(600 - (int) ended.getChangedItems());
+    }
+
+    @Test
+    void sleepingDeletesDoNotBlockOtherJobs() {
+        List<BulkJob> started = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            store("key" + i, 0, "v");
+            store("key" + i, 1, "v");
+            started.add(startDelete(ofKey("key" + i).setMaxWriteUnits(10)));
+        }
+        var waiting = started.iterator();
+        whileSleeping =
+                () -> {
+                    if (waiting.hasNext()) {
+                        jobs.acquire(waiting.next().job()).orElseThrow().run(handler);
+                    }
+                };
+
+        whileSleeping.run();
+
+        assertThat(items()).isEmpty();
+    }
+
+    @Test
+    void oneUsersDeletesLeaveRoomForOthers() {
+        var first = ofKey("ann").setClientRequestToken("first");
+        String id = startDelete(first).id();
+        IntStream.range(1, 25).forEach(_ -> startDelete(ofKey("ann")));
+
+        assertThatThrownBy(() -> startDelete(ofKey("ann"))).hasMessageContaining("25 bulk deletes");
+        assertThat(startDelete(first).id()).isEqualTo(id);
+        finish(bulk.startDelete(ofKey("bob").build(), owner("root"), CALLER));
+        assertThat(finish(startDelete(ofKey("ann"))).getState()).isEqualTo(State.COMPLETED);
+    }
+
+    @Test
+    void readsKeepTheRateToo() {
+        IntStream.range(0, 1100).forEach(i -> store("ann", i, "v".repeat(400)));
+
+        BulkOperation ended =
+                finish(startDelete(ofKey("ann").setDryRun(true).setMaxWriteUnits(20)));
+
+        assertThat(counts(ended)).isEqualTo("COMPLETED 1100 1100 0 0");
+        assertThat(ended.getEndTimeMs() - ended.getStartTimeMs()).isBetween(5000L, 6000L);
+    }
+
+    @Test
+    void uninterruptedPutFailsIfItsInputChanged() throws IOException {
+        input("in/1", Stream.of(record("ann", 0, "v")));
+        atWrite(
+                1,
+                () -> {
+                    try {
+                        input("in/1", Stream.of(record("bob", 0, "v")));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+
+        assertThat(finish(startPut()).getError()).startsWith("ObjectModified");
+    }
+
+    @Test
+    void deniedObjectStopsAPutBeforeItWritesAndStaysUnnamed() throws IOException {
+        table.grant(ALL + ",{Effect:'Deny',Action:'s3:*',Resource:'arn:aws:s3:::main/in/secret'}");
+        input("in/1", Stream.of(record("ann", 0, "v")));
+        input("in/secret", Stream.of(record("bob", 0, "v")));
+
+        assertThat(finish(startPut()).getError())
+                .startsWith("S3AccessDenied")
+                .doesNotContain("secret");
+        assertThat(items()).isEmpty();
+        assertThat(output("manifest")).singleElement().asString().contains("in/1");
+    }
+
+    @Test
+    void putEndsIfItsArchiveIsRemoved() {
+        BulkJob job = startPut();
+        startRouter(Archives.NONE);
+
+        assertThat(finish(job).getError()).startsWith("S3NoSuchBucket");
+    }
+
+    @Test
+    void putOutlastsRoutersWithStaleSettings() throws IOException {
+        input("in/1", Stream.of(record("ann", 0, "v")));
+        BulkJob job = startPut();
+        JobHandler current = handler;
+        table.grant(ALL + ",{Effect:'Deny',Action:'s3:*',Resource:'*'}");
+        attempt();
+        table.grant(ALL);
+        startRouter(Archives.NONE);
+        attempt();
+        handler = current;
+
+        assertThat(counts(finish(job))).isEqualTo("COMPLETED 1 1 0 0");
+    }
+
     private void atWrite(int wanted, Runnable action) {
         afterWrite =
                 number -> {
@@ -414,13 +539,7 @@ class BulkJobsTest {
     }
 
     private void attempt() {
-        jobs.due()
-                .forEach(job ->
-                        jobs.acquire(job)
-                                .orElseThrow()
-                                .run(
-                                        bulk.handler(owner ->
-                                                BulkAccess.rights(Optional.of(control), owner))));
+        jobs.due().forEach(job -> jobs.acquire(job).orElseThrow().run(handler));
         nanos += TimeUnit.MINUTES.toNanos(1);
     }
 

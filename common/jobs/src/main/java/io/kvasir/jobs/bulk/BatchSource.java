@@ -9,7 +9,7 @@ import java.io.IOException;
 interface BatchSource extends Closeable {
     boolean isExhausted() throws IOException;
 
-    /// Reads up to `limit` records or items, and makes the writes for them the pending batch.
+    /// Reads the next records or items, and makes up to `limit` writes the pending batch.
     void plan(Table table, int limit) throws IOException, InterruptedException;
 
     /// Writes the pending batch, which an earlier attempt may have planned and partly written.

@@ -1,6 +1,7 @@
 package io.kvasir.jobs.bulk;
 
 import io.kvasir.archive.interchange.BulkLayout;
+import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.transfer.TransferRecords;
@@ -34,8 +35,14 @@ import java.util.stream.Stream;
 public final class BulkJobs {
     public static final String KIND = "bulk-operation";
 
-    /// The jobs that write at a time in one router.
-    private static final int WRITING_MAX = 4;
+    /// The jobs that have requests in flight at a time in one router.
+    private static final int SENDING_MAX = 4;
+
+    /// The puts that run at a time in one router. Each holds a listing and an open object.
+    private static final int PUTS_MAX = 4;
+
+    /// A user needs few rights to start a slow delete, and must leave room for the jobs of others.
+    private static final int DELETES_PER_OWNER_MAX = 25;
 
     private static final Duration QUEUE_POLL = Duration.ofSeconds(2);
     private static final int REQUEST_BYTES_MAX = 64 * 1024;
@@ -58,14 +65,16 @@ public final class BulkJobs {
     ///
     /// @param access returns an owner's current rights
     public JobHandler handler(Function<BulkOwner, BulkRights> access) {
-        Semaphore slots = new Semaphore(WRITING_MAX);
+        Semaphore slots = new Semaphore(PUTS_MAX);
+        Semaphore turns = new Semaphore(SENDING_MAX, true);
         return lease -> {
-            int needed = lease.job().state(BulkState.parser()).getCancelled() ? 0 : 1;
+            BulkState state = lease.job().state(BulkState.parser());
+            int needed = state.hasPut() && !state.getCancelled() ? 1 : 0;
             if (!slots.tryAcquire(needed)) {
                 return JobResult.again(QUEUE_POLL);
             }
             try {
-                return new BulkRun(context, lease, access).run();
+                return new BulkRun(context, lease, access, turns).run();
             } finally {
                 slots.release(needed);
             }
@@ -138,8 +147,27 @@ public final class BulkJobs {
         }
         if (state.hasDelete()) {
             var _ = new DeleteSelection(state.getDelete(), table);
+            requireRoomForDelete(state.getOwner().getName());
         }
         return state.setTableId(table.id()).build();
+    }
+
+    private void requireRoomForDelete(String owner) {
+        if (owner.isEmpty()) {
+            return;
+        }
+        long running =
+                context.jobs().list(KIND, "").stream()
+                        .filter(job -> job.status() == Job.Status.RUNNING)
+                        .map(job -> job.state(BulkState.parser()))
+                        .filter(job -> job.hasDelete() && job.getOwner().getName().equals(owner))
+                        .count();
+        if (running >= DELETES_PER_OWNER_MAX) {
+            throw new RequestFailedException(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    DELETES_PER_OWNER_MAX
+                            + " bulk deletes of this caller are in progress, which is the limit");
+        }
     }
 
     /// Older routers leave these jobs alone. After a rollback, a delete would therefore lie unseen,

@@ -23,6 +23,11 @@ public interface BulkRights {
 
                 @Override
                 public void requireObject(String action, String archive, String key) {}
+
+                @Override
+                public boolean mayReadObject(String archive, String key) {
+                    return true;
+                }
             };
 
     /// Requires what the job needs on its table. For a delete, that covers every selected item.
@@ -34,4 +39,6 @@ public interface BulkRights {
 
     /// @param action `GetObject` or `PutObject`
     void requireObject(String action, String archive, String key);
+
+    boolean mayReadObject(String archive, String key);
 }

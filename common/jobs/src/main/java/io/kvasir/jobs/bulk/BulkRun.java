@@ -13,7 +13,9 @@ import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.internal.v1.BulkState;
 import io.kvasir.routing.DataPlane;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,16 +40,22 @@ final class BulkRun {
     private final BulkContext context;
     private final Lease lease;
     private final Supplier<BulkRights> rights;
+    private final PacedRequests requests;
 
     /// The latest state whose counts agree with its position.
     private BulkState settled;
 
-    BulkRun(BulkContext context, Lease lease, Function<BulkOwner, BulkRights> access) {
+    BulkRun(
+            BulkContext context,
+            Lease lease,
+            Function<BulkOwner, BulkRights> access,
+            Semaphore turns) {
         this.context = context;
         this.lease = lease;
         this.settled = lease.job().state(BulkState.parser());
         BulkOwner owner = settled.getOwner();
         this.rights = () -> access.apply(owner);
+        this.requests = new PacedRequests(context, lease, settled, turns);
     }
 
     JobResult run() throws IOException, InterruptedException {
@@ -80,13 +88,13 @@ final class BulkRun {
 
     private String writeBatches() throws IOException, InterruptedException {
         BulkState.Builder state = settled.toBuilder();
-        PacedRequests requests = new PacedRequests(context, lease, settled);
         int limit = Math.min(BATCH_ITEMS_FIRST, requests.waveWritesMax());
         try (BatchSource source =
                 state.hasPut()
                         ? new PutBatches(state, requests, objects(), rights)
                         : new DeleteBatches(state, requests)) {
             while (state.getPending() > 0 || !(state.getCancelled() || source.isExhausted())) {
+                pauseForReads();
                 long start = context.nanos().getAsLong();
                 Table table = table();
                 rights.get().requireTable(settled, table);
@@ -95,18 +103,35 @@ final class BulkRun {
                     checkpoint(state);
                 }
                 source.apply(table);
+                limit = nextLimit(limit, state.getPending(), context.nanos().getAsLong() - start);
                 settled = state.clearPending().build();
-                boolean isFast = context.nanos().getAsLong() - start < BATCH_NANOS / 2;
-                limit = Math.clamp(isFast ? 2L * limit : limit / 2, 1, BATCH_ITEMS_MAX);
             }
         }
         return state.getCancelled() ? CANCELLED : "";
     }
 
+    /// A batch with few writes says little about their speed, so it does not raise the limit.
+    private int nextLimit(int limit, int writes, long nanos) {
+        long next = nanos < BATCH_NANOS / 2 ? Math.clamp(4L * writes, limit, 2 * limit) : limit / 2;
+        return Math.clamp(Math.min(next, requests.writesIn(BATCH_NANOS)), 1, BATCH_ITEMS_MAX);
+    }
+
+    /// The last batch is recorded before a long pause, in which its tokens could expire.
+    private void pauseForReads() throws InterruptedException {
+        Duration pause = requests.readPause();
+        if (pause.toNanos() > BATCH_NANOS) {
+            checkpoint(settled.toBuilder());
+        }
+        context.sleeper().sleep(pause);
+    }
+
     private void writeManifest() throws IOException {
         BulkState.Builder ended = settled.toBuilder().clearPutPosition();
         try {
-            objects().writeManifest(settled);
+            boolean isChanged = objects().writeManifest(settled);
+            if (isChanged && ended.getOutcome().isEmpty()) {
+                ended.setOutcome(permanent(PutObjects.modified()));
+            }
         } catch (IOException | BulkFailure | RequestFailedException | InvalidArgumentException e) {
             String failure = permanent(e);
             ended.setOutcome(
@@ -138,6 +163,9 @@ final class BulkRun {
                                     || e.code() == ErrorCode.UNAUTHENTICATED) ->
                     "DynamoDBAccessDeniedException: " + e.failure().message();
             case RequestFailedException e -> throw e;
+            case BulkFailure e
+                    when !isLast && e.getCause() instanceof RequestFailedException cause ->
+                    throw cause;
             case InvalidArgumentException e -> "ValidationException: " + e.getMessage();
             default -> String.valueOf(failure.getMessage());
         };

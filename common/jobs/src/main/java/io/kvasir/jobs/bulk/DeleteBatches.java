@@ -21,8 +21,20 @@ import java.util.Optional;
 
 /// The batches of a bulk delete. The state holds the pending keys, because a second read would miss
 /// those that are deleted but not counted.
-record DeleteBatches(BulkState.Builder state, PacedRequests requests) implements BatchSource {
+final class DeleteBatches implements BatchSource {
     private static final int PENDING_BYTES_MAX = 128 * 1024;
+    private static final int PAGE_ITEMS_MAX = 1024;
+
+    private final BulkState.Builder state;
+    private final PacedRequests requests;
+
+    /// An estimate of the items to read for each key to delete, from the last page.
+    private double readsPerKey = 1;
+
+    DeleteBatches(BulkState.Builder state, PacedRequests requests) {
+        this.state = state;
+        this.requests = requests;
+    }
 
     @Override
     public boolean isExhausted() {
@@ -31,17 +43,10 @@ record DeleteBatches(BulkState.Builder state, PacedRequests requests) implements
 
     @Override
     public void plan(Table table, int limit) throws InterruptedException {
-        Optional<Item> after =
-                Optional.of(ItemCodec.fromWire(state.getDeletePosition().getAfter()))
-                        .filter(key -> !key.isEmpty());
-        Page page = requests.read(new DeleteSelection(state.getDelete(), table).keys(after, limit));
+        Page page = read(table, limit);
         BulkDeletePosition.Builder position = BulkDeletePosition.newBuilder();
         if (state.getDelete().getDryRun()) {
             state.setChanged(state.getChanged() + page.count());
-        } else if (page.items().stream().mapToInt(key -> key.bytes().size()).sum()
-                > PENDING_BYTES_MAX) {
-            plan(table, page.scannedCount() / 4);
-            return;
         } else {
             page.items().forEach(key -> position.addPendingKeys(ItemCodec.toWire(key.item())));
         }
@@ -56,6 +61,27 @@ record DeleteBatches(BulkState.Builder state, PacedRequests requests) implements
         state.setRead(state.getRead() + page.scannedCount())
                 .setPending(position.getPendingKeysCount())
                 .setDeletePosition(position.setExhausted(last.isEmpty()));
+    }
+
+    /// Reads the next page with at most `limit` keys to delete. It aims at half as many, because a
+    /// page with too many is read again: cutting it short would lose the count of items read.
+    private Page read(Table table, int limit) throws InterruptedException {
+        Optional<Item> after =
+                Optional.of(ItemCodec.fromWire(state.getDeletePosition().getAfter()))
+                        .filter(key -> !key.isEmpty());
+        int items = (int) Math.min(Math.max(limit * readsPerKey / 2, limit), PAGE_ITEMS_MAX);
+        Page page = requests.read(new DeleteSelection(state.getDelete(), table).keys(after, items));
+        if (state.getDelete().getDryRun() || page.count() == 0) {
+            // Doubles the next page.
+            readsPerKey = 4.0 * items / limit;
+            return page;
+        }
+        readsPerKey = (double) page.scannedCount() / page.count();
+        if (page.count() > limit) {
+            return read(table, limit);
+        }
+        int bytes = page.items().stream().mapToInt(key -> key.bytes().size()).sum();
+        return bytes > PENDING_BYTES_MAX ? read(table, page.count() / 4) : page;
     }
 
     @Override

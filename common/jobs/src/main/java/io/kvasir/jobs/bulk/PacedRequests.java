@@ -20,15 +20,17 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
 /// The item requests of one attempt. It binds them to the table's id, waits while they are
-/// throttled, and keeps writes within the job's rate.
+/// throttled, and keeps reads and writes each within the job's rate.
 final class PacedRequests {
     /// Enough to share a log entry's cost, and few enough that other writes do not wait long behind
     /// them.
     private static final int WAVE_WRITES_MAX = 128;
 
+    private static final int READ_UNIT_BYTES = 4096;
     private static final int WAVES_PER_SECOND = 10;
     private static final int THROTTLED_ROUNDS_MAX = 10;
     private static final long THROTTLE_MILLIS_MIN = 100;
@@ -38,7 +40,9 @@ final class PacedRequests {
     private final Lease lease;
     private final BulkState job;
     private final long unitsPerSecond;
+    private final Semaphore turns;
     private long nextWaveNanos;
+    private long nextReadNanos;
 
     /// A request's reply, or the definite failure that its item caused.
     sealed interface Outcome<R> {
@@ -47,14 +51,27 @@ final class PacedRequests {
         record Rejected<R>(RequestFailure failure) implements Outcome<R> {}
     }
 
-    PacedRequests(BulkContext context, Lease lease, BulkState job) {
+    /// @param turns shared by a router's jobs, and held only while requests are in flight
+    PacedRequests(BulkContext context, Lease lease, BulkState job, Semaphore turns) {
         this.context = context;
         this.lease = lease;
         this.job = job;
+        this.turns = turns;
         long limit =
                 job.hasPut() ? job.getPut().getMaxWriteUnits() : job.getDelete().getMaxWriteUnits();
         this.unitsPerSecond = limit == 0 || job.getCancelled() ? Long.MAX_VALUE : limit;
         this.nextWaveNanos = context.nanos().getAsLong();
+        this.nextReadNanos = nextWaveNanos;
+    }
+
+    /// The most writes that the rate allows in a period.
+    long writesIn(long nanos) {
+        return (long) (nanos / 1e9 * unitsPerSecond);
+    }
+
+    /// The pause that brings the reads so far within the rate.
+    Duration readPause() {
+        return Duration.ofNanos(Math.max(0, nextReadNanos - context.nanos().getAsLong()));
     }
 
     /// The most writes that may be in flight together.
@@ -68,8 +85,13 @@ final class PacedRequests {
     }
 
     Page read(DataRequest<Page> request) throws InterruptedException {
+        long start = context.nanos().getAsLong() + readPause().toNanos();
         return switch (execute(List.of(request)).getFirst()) {
-            case Outcome.Done<Page>(Page page) -> page;
+            case Outcome.Done<Page>(Page page) -> {
+                long units = Math.ceilDiv(page.scannedBytes(), READ_UNIT_BYTES);
+                nextReadNanos = start + (long) (units * 1e9 / unitsPerSecond);
+                yield page;
+            }
             case Outcome.Rejected<Page>(RequestFailure failure) ->
                     throw new BulkFailure("ValidationException", failure.message());
         };
@@ -99,7 +121,13 @@ final class PacedRequests {
         SortedMap<Integer, Outcome<R>> outcomes = new TreeMap<>();
         for (int idleRounds = 0; outcomes.size() < requests.size(); ) {
             int before = outcomes.size();
-            Optional<RequestFailure> throttled = round(requests, outcomes);
+            Optional<RequestFailure> throttled;
+            turns.acquire();
+            try {
+                throttled = round(requests, outcomes);
+            } finally {
+                turns.release();
+            }
             if (throttled.isPresent()) {
                 idleRounds = outcomes.size() > before ? 0 : idleRounds + 1;
                 if (idleRounds == THROTTLED_ROUNDS_MAX) {

@@ -154,7 +154,7 @@ final class PutBatches implements BatchSource {
     }
 
     private void read(int limit, long bytesMax) throws IOException {
-        objects.requireReadable(object().key());
+        objects.requireReadable(List.of(object()));
         ImportObject records = reader();
         long start = records.plainBytes();
         batch.clear();
@@ -171,7 +171,7 @@ final class PutBatches implements BatchSource {
             reader = objects.open(object().key());
             for (long i = 0; i < position().getRecords(); i++) {
                 if (reader.next().isEmpty()) {
-                    throw modified();
+                    throw PutObjects.modified();
                 }
             }
         }
@@ -184,7 +184,7 @@ final class PutBatches implements BatchSource {
             input = objects.checkedInput();
             long hash = PutObjects.hash(input);
             if (position().hasListing() && position().getListing() != hash) {
-                throw modified();
+                throw PutObjects.modified();
             }
             position().setListing(hash);
             state.setTotal(input.stream().mapToLong(ObjectStore.Entry::bytes).sum());
@@ -195,12 +195,6 @@ final class PutBatches implements BatchSource {
                             .sum();
         }
         return input;
-    }
-
-    private static BulkFailure modified() {
-        return new BulkFailure(
-                "ObjectModifiedInS3DuringImport",
-                "an input object was added, changed or removed while the operation ran");
     }
 
     private ObjectStore.Entry object() throws IOException {

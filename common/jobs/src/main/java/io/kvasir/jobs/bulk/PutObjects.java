@@ -16,7 +16,6 @@ import io.kvasir.proto.internal.v1.BulkPutPosition;
 import io.kvasir.proto.internal.v1.BulkPutRequest;
 import io.kvasir.proto.internal.v1.BulkState;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -31,19 +30,21 @@ record PutObjects(
         return new BulkLayout(request, id);
     }
 
-    /// Lists the input, and checks that it is complete and that the results may be written.
+    /// Lists the input, and checks that it is readable and complete, and that the results may be
+    /// written.
     List<ObjectStore.Entry> checkedInput() throws IOException {
         for (String key : layout().firstKeys()) {
-            require("PutObject", request.getOutputBucket(), key);
+            requireWritable(key);
         }
         List<ObjectStore.Entry> listed = list();
+        List<ObjectStore.Entry> objects = ImportRun.dataObjects(listed);
+        requireReadable(objects);
         Optional<String> fault = ExportLayout.whyNotOneExport(input(), listed);
         if (fault.isEmpty()) {
             fault =
                     ExportLayout.missingFile(input(), listed)
                             .map(key -> "the export lacks its file " + ErrorText.value(key));
         }
-        List<ObjectStore.Entry> objects = ImportRun.dataObjects(listed);
         if (fault.isPresent() || objects.isEmpty()) {
             throw new BulkFailure(
                     "ValidationException",
@@ -73,8 +74,25 @@ record PutObjects(
         return hash.hash().asLong();
     }
 
-    void requireReadable(String key) throws AccessDeniedException {
-        require("GetObject", request.getInputBucket(), key);
+    static BulkFailure modified() {
+        return new BulkFailure(
+                "ObjectModifiedInS3DuringImport",
+                "an input object was added, changed or removed while the operation ran");
+    }
+
+    /// The error does not reveal the denied key.
+    void requireReadable(List<ObjectStore.Entry> objects) {
+        BulkRights current = rights.get();
+        try {
+            objects.forEach(each ->
+                    current.requireObject("GetObject", request.getInputBucket(), each.key()));
+        } catch (RequestFailedException e) {
+            String text =
+                    "s3:GetObject is denied on an object with the prefix '"
+                            + request.getInputPrefix()
+                            + "'";
+            throw new BulkFailure("S3AccessDenied", new RequestFailedException(e.code(), text));
+        }
     }
 
     ImportObject open(String key) throws IOException {
@@ -82,17 +100,23 @@ record PutObjects(
     }
 
     void write(String key, byte[] content) throws IOException {
-        require("PutObject", request.getOutputBucket(), key);
-        archives.get(request.getOutputBucket()).store().put(key, content);
+        requireWritable(key);
+        store(request.getOutputBucket()).put(key, content);
     }
 
-    void writeManifest(BulkState state) throws IOException {
+    /// Writes a line for each object that the owner may read, and returns whether the input has
+    /// changed since its first listing.
+    boolean writeManifest(BulkState state) throws IOException {
+        BulkRights owner = rights.get();
         List<ObjectStore.Entry> objects = ImportRun.dataObjects(list());
         BulkPutPosition position = state.getPutPosition();
         boolean isChanged = position.hasListing() && position.getListing() != hash(objects);
         int current = position.getFinishedCount();
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < Math.min(objects.size(), OBJECTS_MAX); i++) {
+            if (!owner.mayReadObject(request.getInputBucket(), objects.get(i).key())) {
+                continue;
+            }
             String status = "NOT_PROCESSED";
             long records = 0;
             if (isChanged || (i == current && state.getPending() > 0)) {
@@ -107,18 +131,27 @@ record PutObjects(
             lines.append(layout().manifestLine(objects.get(i), status, records));
         }
         write(layout().manifestKey(), lines.toString().getBytes(UTF_8));
+        return isChanged;
     }
 
     private ObjectStore input() {
-        return archives.get(request.getInputBucket()).store();
+        return store(request.getInputBucket());
     }
 
-    private void require(String action, String archive, String key) throws AccessDeniedException {
+    private ObjectStore store(String archive) {
+        try {
+            return archives.get(archive).store();
+        } catch (RequestFailedException e) {
+            throw new BulkFailure("S3NoSuchBucket", e);
+        }
+    }
+
+    private void requireWritable(String key) {
         BulkRights current = rights.get();
         try {
-            current.requireObject(action, archive, key);
+            current.requireObject("PutObject", request.getOutputBucket(), key);
         } catch (RequestFailedException e) {
-            throw new AccessDeniedException(e.failure().message());
+            throw new BulkFailure("S3AccessDenied", e);
         }
     }
 }
