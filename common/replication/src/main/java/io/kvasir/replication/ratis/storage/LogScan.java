@@ -83,7 +83,7 @@ public final class LogScan {
             }
             // An installed snapshot may have left a gap below the state's position.
             long next = Math.max(last, durable) + 1;
-            if (last >= 0 && end > durable && segment.first() > next) {
+            if (end > durable && segment.first() > next) {
                 throw new LogCorruptedException(
                         group, "the log lacks entries " + next + " to " + (segment.first() - 1));
             }

@@ -49,6 +49,16 @@ class LogScanTest {
         assertThat(old).exists();
     }
 
+    /// The state has lost flushes, as with a truncated manifest, and could never apply the log.
+    @Test
+    void reportsLogThatStartsAfterTheState() throws IOException {
+        segment("log_inprogress_9", 3);
+
+        assertThatThrownBy(() -> scan().lastIndex(directory, 4, 11))
+                .isInstanceOf(LogCorruptedException.class)
+                .hasMessageContaining("lacks entries 5 to 8");
+    }
+
     /// `ReplicaOnDiskIT` in `chaos-tests` shows on a real disk that a new file is necessary.
     @ParameterizedTest
     @CsvSource({"8, true", "10, true", "11, false", "12, false"})
