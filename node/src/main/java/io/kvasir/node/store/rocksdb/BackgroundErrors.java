@@ -34,7 +34,6 @@ final class BackgroundErrors extends org.rocksdb.Logger {
             LOG.debug("{}", message);
             return;
         }
-        LOG.warn("a flush or compaction failed: {}", error.group(1));
         RocksDBException cause = new RocksDBException(error.group(1));
         boolean survivable =
                 error.group(2).equals(COMPACTION)
@@ -43,6 +42,8 @@ final class BackgroundErrors extends org.rocksdb.Logger {
         if (!survivable && failure == null) {
             failure = cause;
         }
+        // Last, because RocksDB swallows what a logger throws.
+        LOG.warn("a flush or compaction failed: {}", error.group(1));
     }
 
     boolean hasFailed() {

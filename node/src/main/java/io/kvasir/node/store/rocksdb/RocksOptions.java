@@ -51,7 +51,9 @@ final class RocksOptions implements AutoCloseable {
     /// RocksDB's default, 3, takes 25% to 50% more CPU for 1.5% less disk space.
     private static final int ZSTD_LEVEL = 1;
 
-    /// More concurrent compactions than processors would only take CPU from requests.
+    /// More concurrent compactions than processors would only take CPU from requests. From 8 jobs,
+    /// RocksDB would run two flushes at once, which is not known to be safe without
+    /// `paranoid_checks`.
     private static final int BACKGROUND_JOBS =
             Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 4);
 
