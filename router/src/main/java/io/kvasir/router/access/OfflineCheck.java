@@ -94,9 +94,12 @@ public record OfflineCheck(
         boolean isTable = listed.path().isEmpty();
         return switch (action) {
             case "StartBulkOperation", "ListBulkOperations" -> Resource.BULK_OPERATIONS;
-case "DescribeBulkOperation", "CancelBulkOperation" -> named.path().startsWith("arn:") ? named : Resource.BULK_OPERATIONS;
-case "BulkDeleteItems" -> throw new InvalidArgumentException("only a Deny of BulkDeleteItems has an effect; name DeleteItem");
-case "ListTables" -> Resource.TABLES;
+            case "DescribeBulkOperation", "CancelBulkOperation" ->
+                    named.path().startsWith("arn:") ? named : Resource.BULK_OPERATIONS;
+            case "BulkDeleteItems" ->
+                    throw new InvalidArgumentException(
+                            "only a Deny of BulkDeleteItems has an effect; name DeleteItem");
+            case "ListTables" -> Resource.TABLES;
             case "ListBackups",
                     "ListExports",
                     "ListImports",
@@ -134,8 +137,9 @@ case "ListTables" -> Resource.TABLES;
                     "ExportTableToPointInTime",
                     "CreateTableReplica" ->
                     CopyAccess.sourceReads(action, table);
-            case "BulkPutItems" -> Stream.of(ItemPermissions.plain(Permission.dynamoDb("PutItem", table), keys));
-case "ImportTable" -> CopyAccess.targetWrites(table);
+            case "BulkPutItems" ->
+                    Stream.of(ItemPermissions.plain(Permission.dynamoDb("PutItem", table), keys));
+            case "ImportTable" -> CopyAccess.targetWrites(table);
             case "DescribeBackup", "DeleteBackup" -> Stream.of(Permission.dynamoDb(action, table));
             default -> Stream.empty();
         };

@@ -177,7 +177,8 @@ public final class Router implements AutoCloseable {
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
         JobServices jobs = new JobServices(config, core, cache, registry, parts);
-        Optional<AccessControl> access = accessControl(config, core, jobs, registry, parts); jobs.start(access, registry, parts);
+        Optional<AccessControl> access = accessControl(config, core, jobs, registry, parts);
+        jobs.start(access, registry, parts);
         ExecutorService threads = routed.newVirtualThreads();
         parts.add(threads::shutdownNow);
         Shared shared =

@@ -1,6 +1,5 @@
 package io.kvasir.router.dynamodb;
 
-import io.kvasir.router.dynamodb.operation.transfer.BulkPutOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.table.TableName;
@@ -35,6 +34,7 @@ import io.kvasir.router.dynamodb.operation.table.TimeToLiveOperations;
 import io.kvasir.router.dynamodb.operation.throughput.AutoScalingOperations;
 import io.kvasir.router.dynamodb.operation.throughput.InsightsOperations;
 import io.kvasir.router.dynamodb.operation.transaction.TransactionOperations;
+import io.kvasir.router.dynamodb.operation.transfer.BulkPutOperations;
 import io.kvasir.router.dynamodb.operation.transfer.TransferOperations;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
@@ -57,7 +57,6 @@ public final class ApiOperations {
     /// and Kinesis.
     public static final Set<String> NOT_SUPPORTED =
             Set.of(
-                    
                     "CreateGlobalTable",
                     "DisableKinesisStreamingDestination",
                     "EnableKinesisStreamingDestination",
@@ -148,7 +147,7 @@ public final class ApiOperations {
         all.addAll(new RecoveryOperations(core, features.backups(), features.strong()).all());
         all.addAll(new TransferOperations(core, arn, features.transfers()).all());
         all.addAll(new BulkPutOperations(core, arn, features.bulk()).all());
-all.addAll(AccountOperations.all());
+        all.addAll(AccountOperations.all());
         return new ApiOperations(
                 all,
                 Optional.of(new RegionalCalls(core, features.regions(), arn.region())),

@@ -1,10 +1,10 @@
 package io.kvasir.router.dynamodb;
 
-import io.kvasir.jobs.bulk.BulkContext;
-import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.jobs.bulk.BulkContext;
+import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.auth.Authenticator;
@@ -49,7 +49,16 @@ final class LocalEndpoint implements AutoCloseable {
                             new Jobs(new MemoryJobStore(), InstantSource.system()),
                             Archives.NONE,
                             null,
-                            _ -> 1), new BulkJobs(new BulkContext(new Jobs(new MemoryJobStore(), InstantSource.system()), null, null, Archives.NONE, null, null, null)),
+                            _ -> 1),
+                    new BulkJobs(
+                            new BulkContext(
+                                    new Jobs(new MemoryJobStore(), InstantSource.system()),
+                                    null,
+                                    null,
+                                    Archives.NONE,
+                                    null,
+                                    null,
+                                    null)),
                     null,
                     null);
 
