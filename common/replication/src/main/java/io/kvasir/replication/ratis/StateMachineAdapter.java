@@ -17,7 +17,6 @@ import io.kvasir.replication.ratis.leader.LeadershipTracker;
 import io.kvasir.replication.ratis.leader.PendingAppends;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -80,20 +79,6 @@ final class StateMachineAdapter extends BaseStateMachine
         void stopped(boolean failed);
     }
 
-    private static final class Installation {
-        /// The first entry of the leader's log when it began.
-        final TermIndex first;
-
-        volatile boolean pulling;
-
-        /// Kept, because the state machine reports none once the transfer has ended.
-        volatile SnapshotProgress progress = SnapshotProgress.WAITING;
-
-        Installation(TermIndex first) {
-            this.first = first;
-        }
-    }
-
     private final GroupId group;
     private final StateMachine state;
     private final ByteString client;
@@ -118,8 +103,12 @@ final class StateMachineAdapter extends BaseStateMachine
 
     private volatile long replacedNanos;
 
-    /// From the notification that starts an installation until it fails or Ratis resumes from it.
-    private volatile @Nullable Installation installation;
+    /// The leader's first entry when an installation began, until it fails or Ratis resumes from
+    /// it.
+    private volatile @Nullable TermIndex installation;
+
+    /// Its last progress, because the state machine reports none once the transfer has ended.
+    private volatile SnapshotProgress copied = SnapshotProgress.WAITING;
 
     private volatile boolean paused;
     private volatile boolean closing;
@@ -358,7 +347,8 @@ final class StateMachineAdapter extends BaseStateMachine
                 new Member(
                         RatisNames.replica(RaftPeerId.valueOf(leader.getId())),
                         leader.getAddress());
-        installation = new Installation(first);
+        copied = SnapshotProgress.WAITING;
+        installation = first;
         return installer
                 .install(this, source, new LogPosition(first.getTerm(), first.getIndex() - 1))
                 .whenComplete((_, failure) -> {
@@ -370,30 +360,29 @@ final class StateMachineAdapter extends BaseStateMachine
 
     /// @return null if no snapshot is being installed
     @Nullable SnapshotProgress installProgress() {
-        Installation running = installation;
-        if (running == null) {
+        if (installation == null) {
             return null;
         }
         SnapshotProgress now = state.installProgress();
         if (now.hasBegun()) {
-            running.progress = now;
+            copied = now;
         }
 
-        return running.pulling ? running.progress : SnapshotProgress.WAITING;
+        return copied;
     }
 
     /// Reconciles a notification with the running installation. Its transfer is cancelled if the
     /// leader no longer has the entries after it.
     InstallSnapshotRequestProto continuing(InstallSnapshotRequestProto notification) {
-        Installation running = installation;
+        TermIndex running = installation;
         long first = notification.getNotification().getFirstAvailableTermIndex().getIndex();
         state.cancelInstallBefore(first - 1);
-        if (running == null || first >= running.first.getIndex()) {
+        if (running == null || first >= running.getIndex()) {
             return notification;
         }
         // Ratis would fail the notifications of a new leader whose log is longer.
         var continued = notification.toBuilder();
-        continued.getNotificationBuilder().setFirstAvailableTermIndex(running.first.toProto());
+        continued.getNotificationBuilder().setFirstAvailableTermIndex(running.toProto());
         return continued.build();
     }
 
@@ -420,14 +409,13 @@ final class StateMachineAdapter extends BaseStateMachine
     }
 
     private LogPosition copy(Member source, LogPosition atLeast) throws IOException {
-        Installation running = Objects.requireNonNull(installation);
-        running.pulling = true;
+
         try {
             LogPosition installed = state.install(currentLeader().orElse(source), atLeast);
-            running.progress = new SnapshotProgress(installed.index(), Long.MAX_VALUE);
+            copied = new SnapshotProgress(installed.index(), Long.MAX_VALUE);
             return installed;
         } catch (IOException e) {
-            running.pulling = false;
+            copied = SnapshotProgress.WAITING;
             listener.notInstalled();
             throw e;
         }
