@@ -281,10 +281,10 @@ class TableCommandIT {
                 """;
         Path file = Files.writeString(directory.resolve("a.jsonl"), records);
 
-        Ran ran = run("import", "Guarded", file.toString(), "-p", "id");
+        Ran ran = run("import", "Checked", file.toString(), "-p", "id");
 
         assertThat(ran.err).contains("2 records rejected", "line 2: ", "line 4: ");
-        assertThat(item(ok("export", "Guarded").strip()))
+        assertThat(item(ok("export", "Checked").strip()))
                 .isEqualTo(JsonItems.read("{\"id\":\"a\",\"n\":10}", JsonFormat.PLAIN));
     }
 
