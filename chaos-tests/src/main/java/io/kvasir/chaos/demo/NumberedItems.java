@@ -3,9 +3,13 @@ package io.kvasir.chaos.demo;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyspaceId;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A series of incompressible, write-once items, and a check of a scan against those that were
@@ -31,6 +35,19 @@ final class NumberedItems {
                 .nextBytes(filling);
         return Item.of(KEY, AttributeValue.of(prefix + number))
                 .with("filling", AttributeValue.of(Bytes.ofOwned(filling)));
+    }
+
+    /// The first `count` numbers, in the order in which a table stores their items.
+    int[] inKeyOrder(int count) {
+        return IntStream.range(0, count)
+                .boxed()
+                .sorted(Comparator.comparing(this::storedKey))
+                .mapToInt(Integer::intValue)
+                .toArray();
+    }
+
+    private Bytes storedKey(int number) {
+        return GlobalKey.itemCollection(new KeyspaceId(0), Bytes.utf8(prefix + number));
     }
 
     synchronized void acknowledge(int number) {

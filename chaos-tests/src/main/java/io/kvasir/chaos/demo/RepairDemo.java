@@ -151,13 +151,15 @@ final class RepairDemo {
         items.acknowledge(number);
     }
 
+    /// Loads in key order, which needs less compaction.
     private void load(int items) throws InterruptedException, ExecutionException {
+        int[] numbers = large.inKeyOrder(items);
         AtomicInteger next = new AtomicInteger();
         Callable<Object> loader =
                 Executors.callable(() ->
                         IntStream.generate(next::getAndIncrement)
-                                .takeWhile(number -> number < items)
-                                .forEach(this::loadOne));
+                                .takeWhile(at -> at < items)
+                                .forEach(at -> loadOne(numbers[at])));
         try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Future<Object> each : pool.invokeAll(Collections.nCopies(LOADERS, loader))) {
                 each.get();
