@@ -29,6 +29,11 @@ public final class ArchiveDirectory {
         return parent.resolve(LINK);
     }
 
+    /// The directory behind the link.
+    public Path objects() {
+        return parent.resolve(OBJECTS);
+    }
+
     /// @param location that of [#path], or of a bucket that is stored there
     public void attach(List<ServerProcess> routers, String location) {
         setReachable(true);

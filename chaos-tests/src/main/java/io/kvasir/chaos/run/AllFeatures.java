@@ -2,6 +2,7 @@ package io.kvasir.chaos.run;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.kvasir.archive.store.DirectoryObjectStore;
+import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
@@ -46,6 +47,7 @@ final class AllFeatures implements AutoCloseable {
                     "encrypted backups",
                     "S3 archive",
                     "exports and imports",
+                    "bulk puts and deletes",
                     "triggers",
                     "consumer groups",
                     "queue-like tables",
@@ -113,6 +115,11 @@ final class AllFeatures implements AutoCloseable {
             router.change("tracing-endpoint", traces.url());
             router.change("tracing-sample-one-in", "20");
         }
+    }
+
+    /// The objects of the bucket, also during an outage.
+    ObjectStore archive() {
+        return new DirectoryObjectStore(cluster.archive().objects());
     }
 
     /// The address at which servers reach this process.

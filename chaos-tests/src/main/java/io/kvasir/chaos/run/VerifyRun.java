@@ -127,8 +127,9 @@ public final class VerifyRun {
                 initialLevel = watch.level();
             }
             workload.prepare(initialLevel);
-            features.ifPresent(
-                    all -> workload.prepareAllFeatures(all.tenant(), all::scrapeNext, all.host()));
+            features.ifPresent(all ->
+                    workload.prepareAllFeatures(
+                            all.tenant(), all::scrapeNext, all.host(), all.archive()));
             return new Running(watch, snapshots, workload, cluster).judged();
         }
     }

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.workload;
 
+import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.Switchable;
 import io.kvasir.client.KvasirClient;
@@ -71,6 +72,7 @@ public final class Workload implements AutoCloseable {
     private final SizeReader sizes;
     private final CacheClients cached;
     private Optional<StreamClient> streams = Optional.empty();
+    private Optional<BulkClient> bulk = Optional.empty();
     private Optional<GroupClient> group = Optional.empty();
     private Optional<TriggerClient> trigger = Optional.empty();
     private final List<ClientStep> optionalSteps = new ArrayList<>();
@@ -182,9 +184,10 @@ public final class Workload implements AutoCloseable {
         dataSet.load();
     }
 
-    /// Adds the clients of policies, queues, consumer groups, triggers, exports and monitoring.
-    /// Called after [#prepare].
-    public void prepareAllFeatures(Credentials tenant, Runnable scrapeMetrics, String webhookHost) {
+    /// Adds the clients of policies, queues, consumer groups, triggers, exports, bulk jobs and
+    /// monitoring. Called after [#prepare].
+    public void prepareAllFeatures(
+            Credentials tenant, Runnable scrapeMetrics, String webhookHost, ObjectStore archive) {
         String table = plan.prefix() + "access";
         AccessClient access =
                 new AccessClient(table, dynamoDb(Optional.of(tenant)), random("access"), recorder);
@@ -198,6 +201,16 @@ public final class Workload implements AutoCloseable {
         callers.add(admin);
         access.open(admin);
         backups.exportThrough(admin);
+        create(plan.prefix() + "bulk", ItemPlace.SCHEMA);
+        bulk =
+                Optional.of(
+                        new BulkClient(
+                                plan.prefix() + "bulk",
+                                client.get(),
+                                dynamoDb(),
+                                archive,
+                                random("bulk"),
+                                recorder));
         QueueClient queue = new QueueClient(plan.prefix() + "queue", client.get(), recorder);
         queue.open();
         RandomGenerator writes = random("queue writes");
@@ -341,13 +354,18 @@ public final class Workload implements AutoCloseable {
         return probes;
     }
 
-    /// Starts backing up and restoring the bank. All routers must have an archive.
+    /// Starts backing up and restoring the bank, and any bulk jobs. All routers must have an
+    /// archive.
     public void startBackups() {
         backups.start();
+        bulk.ifPresent(BulkClient::start);
     }
 
-    /// Completes the current restore. Called after `stop`, when all servers run.
+    /// Completes the current restore and bulk jobs. Called after `stop`, when all servers run.
     public void finishBackups() throws InterruptedException {
+        if (bulk.isPresent()) {
+            bulk.get().finish();
+        }
         backups.finish();
     }
 
@@ -499,6 +517,7 @@ public final class Workload implements AutoCloseable {
         paths.forEach(AccessPath::close);
         callers.forEach(DynamoDbCaller::close);
         backups.close();
+        bulk.ifPresent(BulkClient::close);
         collections.close();
         dataSet.close();
         expiring.close();
