@@ -12,6 +12,7 @@ import io.kvasir.bench.compare.RecoveryBenchmark;
 import io.kvasir.bench.compare.ReplicationBenchmark;
 import io.kvasir.bench.compare.RunCommand;
 import io.kvasir.bench.compare.ScaleBenchmark;
+import io.kvasir.bench.compare.TablesBenchmark;
 import io.kvasir.bench.compare.TtlCommand;
 import io.kvasir.bench.compare.VectorBenchmark;
 import io.kvasir.bench.cost.CostCommand;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
             CompareCommand.class,
             RunCommand.class,
             GrowthCommand.class,
+            TablesBenchmark.class,
             ScaleBenchmark.class,
             OverloadCommand.class,
             HotKeyCommand.class,

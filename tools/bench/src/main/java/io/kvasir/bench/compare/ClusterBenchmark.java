@@ -116,6 +116,7 @@ abstract class ClusterBenchmark implements Callable<Integer> {
             server.change("automatic-split", "false");
         }
         configure(server);
+        options.addAll(0, server.launch().javaOptions());
         server.launchWith(server.launch().withJavaOptions(options));
         server.start();
     }

@@ -66,23 +66,8 @@ public final class KvasirServers {
                 control.change("automatic-split", "false");
                 controlSettings.forEach(control::change);
             }
-            for (ServerProcess node : cluster.servers(Role.NODE)) {
-                if (variant.production()) {
-                    node.change("block-cache", Optional.empty());
-                    node.change("write-buffer", Optional.empty());
-                }
-                variant.settingsOf(Role.NODE).forEach(node::change);
-            }
-            for (ServerProcess router : cluster.servers(Role.ROUTER)) {
-                variant.settingsOf(Role.ROUTER).forEach(router::change);
-                routerSettings.forEach(router::change);
-            }
-            for (ServerProcess server : cluster.servers()) {
-                server.launchWith(
-                        server.launch()
-                                .withJavaOptions(variant.javaOptionsOf(server.role()))
-                                .withBuild(variant.build()));
-            }
+            cluster.servers().forEach(variant::configure);
+            cluster.servers(Role.ROUTER).forEach(router -> routerSettings.forEach(router::change));
             if (variant.tls()) {
                 requireTls();
             }

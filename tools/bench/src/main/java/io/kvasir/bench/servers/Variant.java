@@ -1,6 +1,7 @@
 package io.kvasir.bench.servers;
 
 import io.kvasir.launcher.Build;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /// The configuration that distinguishes one Kvasir cluster from the others in a run, so that a
@@ -88,7 +90,20 @@ public record Variant(
         return new Variant(name, options, nodeSettings, build, tls, users, production);
     }
 
-    Map<String, String> settingsOf(Role role) {
+    /// Gives a server its settings, JVM options and build, but neither TLS nor users.
+    public void configure(ServerProcess server) {
+        Role role = server.role();
+        if (production && role == Role.NODE) {
+            server.change("block-cache", Optional.empty());
+            server.change("write-buffer", Optional.empty());
+        }
+        if (role != Role.CONTROL_PLANE) {
+            settingsOf(role).forEach(server::change);
+        }
+        server.launchWith(server.launch().withJavaOptions(javaOptionsOf(role)).withBuild(build));
+    }
+
+    private Map<String, String> settingsOf(Role role) {
         Map<String, String> own = new LinkedHashMap<>();
         nodeSettings.forEach((key, value) -> {
             if (key.startsWith(ROUTER) == (role == Role.ROUTER)) {
@@ -99,7 +114,7 @@ public record Variant(
     }
 
     /// Returns the JVM options that follow, and so override, those of a local cluster.
-    List<String> javaOptionsOf(Role role) {
+    private List<String> javaOptionsOf(Role role) {
         List<String> options = new ArrayList<>();
         if (production) {
             options.add("-Xmx2g");
