@@ -7,6 +7,8 @@ import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.ScanEnd;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.node.store.StoreReader.Visitor;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -16,7 +18,8 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /// One scan of a column family. It reads the parts between known gaps, each with a bounded iterator
-/// on the same snapshot, and reports new and grown gaps to the [GapCache].
+/// on the same snapshot, looks up the keys that the gaps list, and reports new and grown gaps to
+/// the [GapCache].
 final class ColumnFamilyScan {
     /// The consecutive tombstones and overwritten versions that a cache-only scan may skip. A
     /// longer run becomes a gap.
@@ -89,14 +92,49 @@ final class ColumnFamilyScan {
             if ((tier == Tier.CACHE && crossed > GAPS_CROSSED_MAX) || !read(view, part)) {
                 return ScanEnd.NOT_CACHED;
             }
+            if (gap != null
+                    && !stopped
+                    && !cross(view, Objects.requireNonNull(gap.intersection(rest)))) {
+                return ScanEnd.NOT_CACHED;
+            }
             if (stopped) {
                 return ScanEnd.COMPLETE;
             }
-            inGap |= gap != null;
             rest = gap == null ? null : beside(rest, gap, backward);
         }
         endGap(view, null);
         return ScanEnd.COMPLETE;
+    }
+
+    /// Visits the records in a part of a gap.
+    ///
+    /// @return false if the tier is insufficient
+    private boolean cross(GapCache.View view, KeyRange part) throws RocksDBException {
+        inGap = true;
+        List<Bytes> keys = view.known.listed(part);
+        if (keys.isEmpty()) {
+            return true;
+        }
+        try (ReadOptions options = AccessOptions.newReadOptions(tier)) {
+            options.setSnapshot(view.snapshot);
+            for (Bytes key : backward ? keys.reversed() : keys) {
+                byte[] value = database.get(generation.handle(), options, key.array());
+                // RocksDB reports some cache misses as an empty value.
+                if (value != null && value.length == 0 && tier == Tier.CACHE) {
+                    return false;
+                }
+                if (value != null && !visit(view, key, Bytes.ofOwned(value))) {
+                    break;
+                }
+                inGap = true;
+            }
+            return true;
+        } catch (RocksDBException e) {
+            if (tier == Tier.CACHE && AccessOptions.isIncomplete(e)) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /// The part of a range below or above a gap that overlaps it, or null.

@@ -9,12 +9,14 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.Snapshot;
 
 /// A cache of the ranges of one column family in which scans found only tombstones, such as the
-/// head of a queue. Later scans jump over them. Compaction alone cannot keep up with a consumer,
-/// whose latest tombstones are always in the memtable.
+/// head of a queue or released locks. Later scans jump over them, and look up the few keys that
+/// were put there since. Compaction alone cannot keep up with a consumer, whose latest tombstones
+/// are always in the memtable. Nor does RocksDB's `min_tombstones_for_range_conversion` help there:
+/// an iterator still steps over the covered keys of the memtable that holds the range tombstone.
 ///
-/// Invariant: no cached gap contains a record, now or after the write in flight. So a put leaves
-/// the gaps before it reaches RocksDB, and a new gap excludes all puts that its scan may have
-/// missed.
+/// Invariant: a cached gap lists every record that it contains, now or after the write in flight.
+/// So a key is listed before its put reaches RocksDB and until its deletion has, and a new gap
+/// lists all puts that its scan may have missed.
 final class GapCache {
     /// A view that misses more puts adds no gaps.
     static final int MISSED_PUTS_MAX = 4096;
@@ -29,7 +31,7 @@ final class GapCache {
         Gaps next = gaps;
         for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.Put put) {
-                next = next.without(put.key());
+                next = next.withRecord(put.key());
             }
         }
         gaps = next;
@@ -38,8 +40,27 @@ final class GapCache {
         }
     }
 
+    /// Must follow each write that has succeeded.
     void endWrite() {
+        if (gaps.listsAny()) {
+            unlistDeleted();
+        }
         inFlight = List.of();
+    }
+
+    private synchronized void unlistDeleted() {
+        Gaps next = gaps;
+        for (Mutation mutation : inFlight) {
+            next =
+                    switch (mutation) {
+                        case Mutation.Delete delete -> next.withoutRecord(delete.key());
+                        // It may follow a deletion of its key.
+                        case Mutation.Put put -> next.withRecord(put.key());
+                        // The next scan finds that these keys are gone.
+                        case Mutation.DeleteRange _ -> next;
+                    };
+        }
+        gaps = next;
     }
 
     /// Forgets a range in which records may have appeared without a write.
@@ -89,12 +110,15 @@ final class GapCache {
 
         /// Caches a range that has no records in the snapshot.
         void add(KeyRange empty) {
+            if (known.isEmpty(empty)) {
+                return;
+            }
             synchronized (GapCache.this) {
                 if (watching.contains(this)) {
                     Gaps next = gaps.with(empty);
                     for (Bytes key : missedPuts) {
                         if (empty.contains(key)) {
-                            next = next.without(key);
+                            next = next.withRecord(key);
                         }
                     }
                     gaps = next;

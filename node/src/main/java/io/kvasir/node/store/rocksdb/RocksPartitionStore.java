@@ -257,13 +257,13 @@ final class RocksPartitionStore implements PartitionStore {
             }
             generation.gaps().beginWrite(mutations);
             database.write(access.withoutLog(), batch);
+            generation.gaps().endWrite();
             if (batch.hasDelete() || batch.hasDeleteRange()) {
                 deletions.addAndGet(batch.hasDeleteRange() ? Integer.MAX_VALUE : batch.count());
             }
         } catch (RocksDBException e) {
             throw failure("write", e);
         } finally {
-            generation.gaps().endWrite();
             generation.release();
         }
     }

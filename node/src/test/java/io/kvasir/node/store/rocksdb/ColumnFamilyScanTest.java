@@ -86,6 +86,68 @@ class ColumnFamilyScanTest {
         assertThat(skipped() - before).isBetween(3L * RUN, 5 * 3L * RUN);
     }
 
+    /// The pattern of an outbox with random keys, and of transaction locks.
+    @ParameterizedTest
+    @EnumSource
+    void shortLivedRecordsAmongTombstonesCostNoSkips(Direction direction) {
+        int keys = 40 * RUN;
+        delete(0, keys);
+        long before = 0;
+        for (int round = 0; round < 200; round++) {
+            for (int i = 0; i < 20; i++) {
+                int key = (round * 20 + i) * 7919 % keys;
+                put(key, key + 1);
+            }
+            // Between the later scans, more keys come and go than the gaps can list.
+            if (round < 10 || round % 60 == 0) {
+                assertThat(scan(store, QUEUE, direction, Tier.DISK, 25))
+                        .containsExactlyElementsOf(
+                                direction == Direction.FORWARD ? live : live.reversed());
+            }
+            List.copyOf(live).forEach(key -> delete(key, key + 1));
+            before = round < 5 ? skipped() : before;
+        }
+        assertThat(skipped() - before).isZero();
+    }
+
+    @Test
+    void lastMutationOfAKeyInAGapCounts() {
+        delete(0, RUN);
+        assertThat(head(Tier.DISK)).isEmpty();
+        put(1, 4);
+        store.write(
+                List.of(
+                        new Mutation.Delete(key(1)),
+                        new Mutation.Put(key(1), key(1)),
+                        new Mutation.Put(key(2), key(2)),
+                        new Mutation.Delete(key(2)),
+                        new Mutation.DeleteRange(key(3), key(4))));
+        assertThat(scan(store, QUEUE, Direction.FORWARD, Tier.CACHE, 9)).containsExactly(1);
+    }
+
+    @Test
+    void cacheOnlyScanGivesUpAtAListedRecordOnDisk() {
+        delete(0, RUN);
+        assertThat(head(Tier.DISK)).isEmpty();
+        put(5, 6);
+        store.flush().join();
+        assertThat(head(Tier.CACHE)).isNull();
+        assertThat(head(Tier.DISK)).containsExactly(5);
+        assertThat(head(Tier.CACHE)).containsExactly(5);
+    }
+
+    @Test
+    void fullestGapShrinksToItsEnds() {
+        Gaps gaps = Gaps.NONE.with(range(0, 5)).with(range(10, 9000)).withRecord(key(1));
+        for (int i = 0; i < Gaps.LISTED_MAX; i++) {
+            gaps = gaps.withRecord(key(20 + i));
+        }
+        assertThat(gaps.listed(range(0, 5))).containsExactly(key(1));
+        assertThat(gaps.isEmpty(range(10, 20))).isTrue();
+        assertThat(gaps.first(range(20, 19 + Gaps.LISTED_MAX), false)).isNull();
+        assertThat(gaps.isEmpty(range(20 + Gaps.LISTED_MAX, 9000))).isTrue();
+    }
+
     @Test
     void borrowingVisitorSeesValuesOfAnyLength() {
         List<String> written = new ArrayList<>();
@@ -111,7 +173,7 @@ class ColumnFamilyScanTest {
     void gapSurvivesRefillAndPutsAtTheHead() {
         delete(1, RUN);
         assertThat(head(Tier.DISK)).isEmpty();
-        put(RUN, RUN + 2 * Gaps.COUNT_MAX);
+        put(RUN, RUN + 3 * Gaps.LISTED_MAX);
         for (int i = 0; i < 10; i++) {
             put(i, i + 1);
             assertThat(head(Tier.CACHE)).containsExactly(i);
@@ -141,15 +203,16 @@ class ColumnFamilyScanTest {
     }
 
     @Test
-    void gapExcludesTheWriteInFlight() {
+    void gapListsTheWriteInFlight() {
         GapCache cache = new GapCache();
         cache.beginWrite(List.of(new Mutation.Put(key(5), Bytes.EMPTY)));
         try (GapCache.View view = cache.open(node.rocks(), QUEUE)) {
             cache.endWrite();
             view.add(QUEUE);
         }
-        assertThat(cache.overlaps(range(0, 5))).isTrue();
-        assertThat(cache.overlaps(new KeyRange(key(5), key(5).successor()))).isFalse();
+        try (GapCache.View view = cache.open(node.rocks(), QUEUE)) {
+            assertThat(view.known.listed(QUEUE)).containsExactly(key(5));
+        }
     }
 
     @Test
@@ -290,7 +353,7 @@ class ColumnFamilyScanTest {
         IntStream.range(from, to).forEach(live::add);
         store.write(
                 IntStream.range(from, to)
-                        .<Mutation>mapToObj(i -> new Mutation.Put(key(i), Bytes.EMPTY))
+                        .<Mutation>mapToObj(i -> new Mutation.Put(key(i), key(i)))
                         .toList());
     }
 
