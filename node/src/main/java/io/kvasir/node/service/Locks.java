@@ -8,6 +8,7 @@ import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.CorruptionException;
+import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreReader;
@@ -18,11 +19,11 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ListLocksRequest;
 import io.kvasir.proto.internal.v1.ListLocksResponse;
 import io.kvasir.proto.internal.v1.Lock;
-import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -121,21 +122,41 @@ final class Locks {
         return Optional.of(locks);
     }
 
-    /// The locks that may affect a page. Locks past its end belong to later pages, except for index
-    /// reads: an item's index position is unknown until its transaction ends.
-    static List<Lock> onPage(List<Lock> locks, ReadRequest request, ReadResponse.Builder response) {
-        ByteString last = response.getLastKey();
-        if (locks.isEmpty() || last.isEmpty() || request.getRange().hasLocalIndex()) {
-            return locks;
+    /// Reads a page in key order, and then the locks up to its end. Both come from one snapshot, or
+    /// a transaction could change an item and release its lock in between.
+    ///
+    /// @return empty if the tier is insufficient
+    static Optional<ReadResponse.Builder> withPage(
+            PartitionStore store,
+            KeyRange range,
+            boolean backward,
+            Tier tier,
+            long nowMs,
+            Function<StoreReader, Optional<ReadResponse.Builder>> read) {
+        return store.atOneMoment(snapshot ->
+                read.apply(snapshot)
+                        .flatMap(page ->
+                                within(
+                                                snapshot,
+                                                List.of(
+                                                        covered(
+                                                                range,
+                                                                backward,
+                                                                page.getLastKey())),
+                                                tier,
+                                                nowMs)
+                                        .map(page::addAllLocks)));
+    }
+
+    /// @param lastKey empty if the page reaches the end of the range
+    private static KeyRange covered(KeyRange range, boolean backward, ByteString lastKey) {
+        if (lastKey.isEmpty()) {
+            return range;
         }
-        int behind = request.getRange().getBackward() ? -1 : 1;
-        return locks.stream()
-                .filter(lock ->
-                        Integer.signum(
-                                        ByteString.unsignedLexicographicalComparator()
-                                                .compare(lock.getKey(), last))
-                                != behind)
-                .toList();
+        Bytes last = ItemCodec.fromWire(lastKey);
+        return backward
+                ? new KeyRange(last, range.end())
+                : new KeyRange(range.start(), last.successor());
     }
 
     private static ScanEnd find(

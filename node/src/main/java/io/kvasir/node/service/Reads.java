@@ -11,7 +11,6 @@ import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.RequestKeyspaces;
-import io.kvasir.proto.internal.v1.Lock;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
@@ -114,19 +113,32 @@ final class Reads {
         }
         return DiskReads.of(
                 replica,
-                () -> {
-                    // Locks first: an item read after its lock was released reflects that
-                    // transaction.
-                    Optional<List<Lock>> foundLocks =
-                            request.getConsistency() == Consistency.STRONG
-                                    ? Locks.within(replica, ranges, tier)
-                                    : Optional.of(List.of());
-                    return foundLocks.flatMap(locks ->
+                () ->
+                        request.getConsistency() == Consistency.STRONG
+                                        && replica.state().locks() > 0
+                                ? itemsAndLocks(request, ranges, replica, tier)
+                                : items(request, ranges, replica, tier));
+    }
+
+    private Optional<ReadResponse.Builder> itemsAndLocks(
+            ReadRequest request, List<KeyRange> ranges, Replica replica, Tier tier) {
+        RangeRead read = request.getRange();
+        // An index page needs all locks: an item's position is unknown until its transaction ends.
+        if (!request.hasRange() || read.hasLocalIndex()) {
+            // Locks first: an item read after its lock was released reflects that transaction.
+            return Locks.within(replica, ranges, tier)
+                    .flatMap(locks ->
                             items(request, ranges, replica, tier)
-                                    .map(response ->
-                                            response.addAllLocks(
-                                                    Locks.onPage(locks, request, response))));
-                });
+                                    .map(response -> response.addAllLocks(locks)));
+        }
+        KeyRange owned = ownedRange(request, ranges.getFirst(), replica);
+        return Locks.withPage(
+                replica.store(),
+                owned,
+                read.getBackward(),
+                tier,
+                replica.proposer().clock().nowMs(),
+                snapshot -> reader.range(snapshot, read, owned, tier, hidden(request, replica)));
     }
 
     private static Reader.Hidden hidden(ReadRequest request, Replica replica) {

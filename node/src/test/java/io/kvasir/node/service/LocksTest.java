@@ -12,16 +12,23 @@ import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.EvaluationContext;
+import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.partition.transaction.TransactionId;
+import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.node.store.rocksdb.RocksNodeStore;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.ReadResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LocksTest {
     private static final int KEYS_EACH = 100;
@@ -42,6 +49,46 @@ class LocksTest {
             assertThatThrownBy(() -> Locks.within(store, List.of(KeyRange.ALL), Tier.DISK, 5))
                     .isInstanceOf(RejectedException.class);
         }
+    }
+
+    /// A cache-only scan beyond the page would give up at the released locks.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pageReadsOnlyItsOwnLocksFromItsSnapshot(boolean backward) {
+        var config = new RocksNodeStore.Config(64 << 20, 32 << 20, /* flushOnClose= */ false);
+        try (RocksNodeStore stores = RocksNodeStore.open(directory, config)) {
+            PartitionStore store = stores.create(new PartitionId(1));
+            lock(store, 0, 1_000);
+            List<Bytes> sorted =
+                    IntStream.range(0, 1_000).mapToObj(LocksTest::key).sorted().toList();
+            List<Bytes> keys = backward ? sorted.reversed() : sorted;
+            release(store, keys.subList(3, 1_000));
+
+            Optional<ReadResponse.Builder> page =
+                    Locks.withPage(
+                            store,
+                            KeyRange.ALL,
+                            backward,
+                            Tier.CACHE,
+                            5,
+                            _ -> {
+                                release(store, keys.subList(0, 1));
+                                return Optional.of(
+                                        ReadResponse.newBuilder()
+                                                .setLastKey(ItemCodec.toWire(keys.get(1))));
+                            });
+
+            assertThat(page.orElseThrow().getLocksList())
+                    .map(lock -> ItemCodec.fromWire(lock.getKey()))
+                    .containsExactlyInAnyOrder(keys.get(0), keys.get(1));
+        }
+    }
+
+    private static void release(PartitionStore store, List<Bytes> keys) {
+        store.write(
+                keys.stream()
+                        .<Mutation>map(key -> new Mutation.Delete(LockRecord.key(key)))
+                        .toList());
     }
 
     /// Locks items from one number up to another, a hundred with each transaction.
