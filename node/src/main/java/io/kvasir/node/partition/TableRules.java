@@ -9,6 +9,7 @@ import io.kvasir.node.partition.stream.StreamRule;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
 import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ExpiryWalk;
@@ -198,6 +199,17 @@ public record TableRules(
         Bytes key = key(keyspace);
         Bytes stored = view.apply(key);
         return stored == null ? NONE : decode(key, stored);
+    }
+
+    /// Returns the keyspace whose rules a mutation writes or deletes; null for other mutations.
+    public static @Nullable KeyspaceId changedBy(Mutation mutation) {
+        Bytes key =
+                switch (mutation) {
+                    case Mutation.Put put -> put.key();
+                    case Mutation.Delete delete -> delete.key();
+                    case Mutation.DeleteRange _ -> Bytes.EMPTY;
+                };
+        return Space.META.holds(key) && key.startsWith(PREFIX) ? keyspace(key) : null;
     }
 
     /// Extracts the table's keyspace from a store key.

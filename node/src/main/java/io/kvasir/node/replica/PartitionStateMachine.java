@@ -43,6 +43,7 @@ final class PartitionStateMachine implements StateMachine {
     private final FaultHandler faults;
     private final AppliedIndex applied = new AppliedIndex();
     private final ChangeLogEnds changes = new ChangeLogEnds();
+    private final DueTables dueTables = new DueTables();
     private final ChangeRings rings = new ChangeRings(this::visibleIndex);
 
     /// Held while the store and the state change, to keep them consistent.
@@ -136,6 +137,10 @@ final class PartitionStateMachine implements StateMachine {
 
     ChangeLogEnds changes() {
         return changes;
+    }
+
+    DueTables dueTables() {
+        return dueTables;
     }
 
     ChangeRings rings() {
@@ -273,6 +278,7 @@ final class PartitionStateMachine implements StateMachine {
             take(transition);
             // Not earlier: a split's child could be seeded from a store that still lists the split.
             neighbour.ifPresent(range -> StraySweeps.clear(store, range));
+            dueTables.applied(before, transition.state(), transition.mutations());
             split = !transition.state().splits().equals(before.splits());
         }
         if (split) {
@@ -362,6 +368,7 @@ final class PartitionStateMachine implements StateMachine {
                 state = installed;
                 visibleDeletes = installed.lastDeletes();
                 applied.set(installed.applied().index());
+                dueTables.reset();
             }
             snapshots.installed(partition());
             splitListener.run();

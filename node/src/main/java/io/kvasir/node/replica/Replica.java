@@ -26,6 +26,7 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
+import io.kvasir.runtime.time.DueQueue;
 import io.kvasir.runtime.time.Timers;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +95,7 @@ public final class Replica implements LedPartition {
                 hasMetLeader = true;
             }
             proposer.onLeadership(changed);
+            machine.dueTables().reset();
             leaderAwaited.changed();
         });
     }
@@ -232,6 +234,16 @@ public final class Replica implements LedPartition {
     /// @return false on timeout
     public CompletableFuture<Boolean> changes(KeyspaceId table, long version, long nanosMax) {
         return machine.changes().passes(table, version, machine::state, nanosMax, timers());
+    }
+
+    /// The queue of tables that need one kind of background work. Applied entries schedule their
+    /// tables. All tables are due after a start, a snapshot, a split, the start and end of a merge,
+    /// and a change of leadership. The work must reschedule a table that it could not finish.
+    ///
+    /// Those events replace the queue, so get it for each sweep, and read the state and the store
+    /// only after taking a table from it. The table may have been dropped.
+    public DueQueue<KeyspaceId> dueTables(SweepTrigger trigger) {
+        return machine.dueTables().of(trigger, () -> trigger.initial.apply(this));
     }
 
     /// The recent changes that caches poll.
