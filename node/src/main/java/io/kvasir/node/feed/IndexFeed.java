@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class IndexFeed {
     /// The checkpoint interval. A checkpoint costs a log entry; a new leader repeats the work since
     /// the last one.
-    private static final long NOTED_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int RECORDS_MAX = 4000;
     private static final int REDIRECTIONS_MAX = 4;
@@ -59,7 +59,7 @@ final class IndexFeed {
     private final KeyspaceId index;
     private final IndexPartitions partitions;
     private final Executor threads;
-    private final IndexWatermark shown = new IndexWatermark();
+    private final IndexWatermark watermark = new IndexWatermark();
     private final Semaphore turnsOfSlowParts;
     private final LongSupplier nanoTime;
     private final BooleanSupplier logIsFull;
@@ -69,10 +69,10 @@ final class IndexFeed {
     private final SlowParts slow = new SlowParts();
     private volatile @Nullable Session session;
     private volatile @Nullable Throwable broken;
-    private volatile boolean rests;
-    private boolean walkedLast;
+    private volatile boolean idle;
+    private boolean backfilledLast;
     private int redirections;
-    private long notedNanos;
+    private long checkpointedNanos;
     private volatile long behindSinceMs;
 
     /// The last time that a partition not marked slow accepted a step.
@@ -87,9 +87,9 @@ final class IndexFeed {
         /// Retry immediately.
         AGAIN,
         /// Idle until something changes.
-        REST,
+        IDLE,
         /// Retry after a backoff.
-        PAUSE,
+        BACK_OFF,
         /// Stop: this replica no longer leads, or the index is gone.
         END
     }
@@ -160,14 +160,14 @@ final class IndexFeed {
     }
 
     /// The version up to which the index reflects this partition.
-    IndexWatermark shown() {
-        return shown;
+    IndexWatermark watermark() {
+        return watermark;
     }
 
     /// Whether the feed is idle until an item, the leader or the partition's range changes.
-    boolean rests() {
+    boolean isIdle() {
         Session open = session;
-        return rests
+        return idle
                 && open != null
                 && open.term == replica.leadership().term()
                 && open.epoch.equals(replica.state().epoch());
@@ -175,7 +175,7 @@ final class IndexFeed {
 
     /// Runs one turn. Reads from disk, and must not be called concurrently.
     CompletableFuture<Next> turn(long nowNanos) {
-        rests = false;
+        idle = false;
         Throwable failure = broken;
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
@@ -201,17 +201,17 @@ final class IndexFeed {
             advance(part, open);
         }
         Turn turn = new Turn(state, open, fed.get(), null);
-        boolean walks = open.reached.walk().isPresent();
-        walkedLast = walks && !walkedLast;
-        CompletableFuture<Next> done = walkedLast ? turn.walk() : turn.changes(walks);
+        boolean backfills = open.reached.walk().isPresent();
+        backfilledLast = backfills && !backfilledLast;
+        CompletableFuture<Next> done = backfilledLast ? turn.backfill() : turn.changes(backfills);
         return done.thenComposeAsync(
                 next -> {
-                    pressure.look(
+                    pressure.update(
                             fed.get().index().name(),
                             behind(),
                             HybridTime.millis(replica.state().hybridTime()),
                             logIsFull.getAsBoolean());
-                    return note(next, nowNanos);
+                    return checkpoint(next, nowNanos);
                 },
                 threads);
     }
@@ -261,10 +261,10 @@ final class IndexFeed {
         Optional<FedIndex> fed = fed(state);
         if (fed.isEmpty() || !open.epoch.equals(state.epoch()) || !open.isOf(session)) {
             slow.failed(part, nanoTime.getAsLong());
-            return CompletableFuture.completedFuture(Next.PAUSE);
+            return CompletableFuture.completedFuture(Next.BACK_OFF);
         }
         Turn turn = new Turn(state, open, fed.get(), part);
-        return part.walks ? turn.walk() : turn.changes(part.reached.walk().isPresent());
+        return part.backfills ? turn.backfill() : turn.changes(part.reached.walk().isPresent());
     }
 
     private CompletableFuture<Next> open(PartitionState state, long term) {
@@ -281,7 +281,7 @@ final class IndexFeed {
                                     || !opening.begun.get()
                                     || !now.epoch().equals(state.epoch())
                                     || reached.isEmpty()) {
-                                return Next.PAUSE;
+                                return Next.BACK_OFF;
                             }
                             FeedSession opened = new FeedSession(state.range(), id);
                             Delivery delivery = new Delivery(partitions, index, opened, nanoTime);
@@ -311,23 +311,23 @@ final class IndexFeed {
     }
 
     /// Periodically checkpoints the index's progress in the log.
-    private CompletableFuture<Next> note(Next next, long nowNanos) {
+    private CompletableFuture<Next> checkpoint(Next next, long nowNanos) {
         Session open = session;
         if (open == null) {
             return CompletableFuture.completedFuture(next);
         }
         FeedProgress reached = slow.reached(open.reached);
-        Optional<FeedProgress> noted =
+        Optional<FeedProgress> stored =
                 replica.state().tables().rules(table).flatMap(rules -> rules.feed(index));
-        boolean walked = noted.isPresent() && noted.get().walk().isPresent();
+        boolean wasBackfilling = stored.isPresent() && stored.get().walk().isPresent();
         boolean isDue =
-                nowNanos - notedNanos >= NOTED_EVERY_NANOS || (walked && reached.walk().isEmpty());
-        boolean isNoted = noted.equals(Optional.of(reached));
-        if (isNoted || !isDue) {
-            rests = isNoted && next == Next.REST && slow.isEmpty();
+                nowNanos - checkpointedNanos >= CHECKPOINT_INTERVAL_NANOS || (wasBackfilling && reached.walk().isEmpty());
+        boolean isStored = stored.equals(Optional.of(reached));
+        if (isStored || !isDue) {
+            idle = isStored && next == Next.IDLE && slow.isEmpty();
             return CompletableFuture.completedFuture(next);
         }
-        notedNanos = nowNanos;
+        checkpointedNanos = nowNanos;
         return replica.proposer()
                 .submit((state, nowMs, view) ->
                         IndexFeeds.advance(state, open.epoch, table, reached, view))
@@ -361,8 +361,8 @@ final class IndexFeed {
             this.round = new FeedRound(fed.rules(), fed.index(), replica::get);
         }
 
-        /// @param walks whether a backfill is in progress
-        CompletableFuture<Next> changes(boolean walks) {
+        /// @param backfills whether a backfill is in progress
+        CompletableFuture<Next> changes(boolean backfills) {
             replica.store()
                     .scan(
                             ChangeRecord.ofTable(table, reached.changes()),
@@ -378,8 +378,8 @@ final class IndexFeed {
                 behind(0);
             }
             if (end == null) {
-                shows(reached);
-                return walks ? walk() : CompletableFuture.completedFuture(rested());
+                advanceWatermark(reached);
+                return backfills ? backfill() : CompletableFuture.completedFuture(caughtUp());
             }
             FeedProgress further =
                     new FeedProgress(index, ChangeRecord.position(end).successor(), reached.walk());
@@ -417,7 +417,7 @@ final class IndexFeed {
             return records < RECORDS_MAX && !round.isFull();
         }
 
-        CompletableFuture<Next> walk() {
+        CompletableFuture<Next> backfill() {
             if (part == null) {
                 roundBegunNanos = nanoTime.getAsLong();
             }
@@ -453,11 +453,11 @@ final class IndexFeed {
             }
         }
 
-        private Next rested() {
+        private Next caughtUp() {
             if (part != null) {
                 slow.took(part, reached, false);
             }
-            return Next.REST;
+            return Next.IDLE;
         }
 
         private CompletableFuture<Next> deliver(FeedProgress further) {
@@ -476,9 +476,9 @@ final class IndexFeed {
 
         /// Publishes progress only after the backfill, since older items may be missing until then,
         /// and only while there are no slow parts, which may lag until they rejoin the rest.
-        private void shows(FeedProgress further) {
+        private void advanceWatermark(FeedProgress further) {
             if (part == null && others.isEmpty() && further.walk().isEmpty()) {
-                shown.reached(open.epoch, complete);
+                watermark.reached(open.epoch, complete);
             }
         }
 
@@ -537,12 +537,12 @@ final class IndexFeed {
                 return failed();
             }
             redirections++;
-            return session == null ? Next.PAUSE : Next.AGAIN;
+            return session == null ? Next.BACK_OFF : Next.AGAIN;
         }
 
         private Next failed() {
             slow.failed(Objects.requireNonNull(part), nanoTime.getAsLong());
-            return Next.PAUSE;
+            return Next.BACK_OFF;
         }
 
         private Next after(List<Arrival> arrivals, FeedProgress further) {
@@ -561,7 +561,7 @@ final class IndexFeed {
                 }
                 pressure.took(part.behindSinceMs, records);
                 boolean responded = !arrivals.isEmpty() && late.isEmpty();
-                return slow.took(part, further, responded) ? Next.MORE : Next.REST;
+                return slow.took(part, further, responded) ? Next.MORE : Next.IDLE;
             }
             boolean isWhole =
                     late.stream().anyMatch(keys -> keys.contains(GlobalKey.keyspaceRange(index)));
@@ -570,11 +570,11 @@ final class IndexFeed {
             if (!isApart && worst(arrivals) != StepResult.TAKEN) {
                 // Restart the session if partitions have merged with slow ones.
                 session = isWhole ? session : null;
-                return Next.PAUSE;
+                return Next.BACK_OFF;
             }
             session = open.with(further);
             if (late.isEmpty()) {
-                shows(further);
+                advanceWatermark(further);
             }
             pressure.took(behindSinceMs, records);
             // Do not pause after a full round of changes, or the feed would never catch up.

@@ -42,8 +42,8 @@ public final class IndexFeeder implements IndexBarriers {
     private final IndexPartitions partitions;
     private final Executor threads;
     private final LongSupplier nanoTime;
-    private final Map<Id, Place> places = new TreeMap<>();
-    private final Deque<Place> waiting = new ArrayDeque<>();
+    private final Map<Id, Task> tasks = new TreeMap<>();
+    private final Deque<Task> waiting = new ArrayDeque<>();
     private final Semaphore turnsOfSlowParts = new Semaphore(FAILING_IN_FLIGHT_MAX);
     private final LongSupplier logBytesMax;
     private final Duration lag;
@@ -63,16 +63,16 @@ public final class IndexFeeder implements IndexBarriers {
     }
 
     /// A feed's scheduling state, guarded by the feeder.
-    private static final class Place {
+    private static final class Task {
         private final Id id;
         private final IndexFeed feed;
         private boolean busy;
-        private boolean calledAgain;
+        private boolean wokenAgain;
         private boolean troubled;
         private int failures;
         private long notBeforeNanos;
 
-        Place(Id id, IndexFeed feed, long nowNanos) {
+        Task(Id id, IndexFeed feed, long nowNanos) {
             this.id = id;
             this.feed = feed;
             this.notBeforeNanos = nowNanos;
@@ -105,7 +105,7 @@ public final class IndexFeeder implements IndexBarriers {
     /// failures. Does not block.
     public void sweep() {
         replicas.all().forEach(replica -> feed(replica, false));
-        feeds().forEach(feed -> feed.shown().giveUp(nanoTime.getAsLong()));
+        feeds().forEach(feed -> feed.watermark().giveUp(nanoTime.getAsLong()));
         measureLog();
     }
 
@@ -118,7 +118,7 @@ public final class IndexFeeder implements IndexBarriers {
     }
 
     private synchronized List<IndexFeed> feeds() {
-        return places.values().stream().map(place -> place.feed).toList();
+        return tasks.values().stream().map(task -> task.feed).toList();
     }
 
     /// Schedules a turn, because none has run if the latest change affected no index.
@@ -126,20 +126,20 @@ public final class IndexFeeder implements IndexBarriers {
     public synchronized CompletableFuture<Boolean> pass(
             Replica leader, Requirement wanted, long nanosMax) {
         long until = nanoTime.getAsLong() + nanosMax;
-        CompletableFuture<Boolean> shown =
-                place(leader, wanted.table(), wanted.index())
+        CompletableFuture<Boolean> reached =
+                task(leader, wanted.table(), wanted.index())
                         .feed
-                        .shown()
+                        .watermark()
                         .reaches(wanted.epoch(), wanted.version(), until);
-        if (!shown.isDone()) {
-            call(leader, wanted.table(), wanted.index(), true);
+        if (!reached.isDone()) {
+            wake(leader, wanted.table(), wanted.index(), true);
         }
-        return shown;
+        return reached;
     }
 
     private synchronized void measureLog() {
         long now = nanoTime.getAsLong();
-        if (now - measuredNanos >= MEASURED_EVERY_NANOS && !places.isEmpty()) {
+        if (now - measuredNanos >= MEASURED_EVERY_NANOS && !tasks.isEmpty()) {
             measuredNanos = now;
             long most = logBytesMax.getAsLong();
             logIsFull = most > 0 && logBytes() > most;
@@ -168,17 +168,17 @@ public final class IndexFeeder implements IndexBarriers {
         for (var each : replica.state().tables().rules().entrySet()) {
             TableRules rules = each.getValue();
             for (Index index : rules.globalIndexes()) {
-                call(replica, new KeyspaceId(each.getKey()), index.keyspace(), changed);
+                wake(replica, new KeyspaceId(each.getKey()), index.keyspace(), changed);
             }
         }
     }
 
-    private Place place(Replica replica, KeyspaceId table, KeyspaceId index) {
+    private Task task(Replica replica, KeyspaceId table, KeyspaceId index) {
         Id id = new Id(replica.partition(), index);
-        Place place = places.get(id);
-        if (place == null || place.feed.replica() != replica) {
-            if (place != null) {
-                place.feed.shown().end();
+        Task task = tasks.get(id);
+        if (task == null || task.feed.replica() != replica) {
+            if (task != null) {
+                task.feed.watermark().end();
             }
             IndexFeed feed =
                     new IndexFeed(
@@ -191,99 +191,99 @@ public final class IndexFeeder implements IndexBarriers {
                             nanoTime,
                             () -> logIsFull,
                             lag.toMillis());
-            place = new Place(id, feed, nanoTime.getAsLong());
-            places.put(id, place);
+            task = new Task(id, feed, nanoTime.getAsLong());
+            tasks.put(id, task);
         }
-        return place;
+        return task;
     }
 
-    private synchronized void call(
+    private synchronized void wake(
             Replica replica, KeyspaceId table, KeyspaceId index, boolean changed) {
-        Place place = place(replica, table, index);
+        Task task = task(replica, table, index);
         long now = nanoTime.getAsLong();
-        if (place.busy) {
-            place.calledAgain |= changed;
-        } else if ((changed || !place.feed.rests()) && place.notBeforeNanos - now <= 0) {
-            place.busy = true;
-            waiting.addLast(place);
+        if (task.busy) {
+            task.wokenAgain |= changed;
+        } else if ((changed || !task.feed.isIdle()) && task.notBeforeNanos - now <= 0) {
+            task.busy = true;
+            waiting.addLast(task);
             start();
         }
     }
 
     private synchronized void start() {
-        for (Place place = next(); place != null; place = next()) {
+        for (Task task = next(); task != null; task = next()) {
             inFlight++;
-            failingInFlight += place.troubled ? 1 : 0;
-            place.calledAgain = false;
-            takeTurn(place);
+            failingInFlight += task.troubled ? 1 : 0;
+            task.wokenAgain = false;
+            takeTurn(task);
         }
     }
 
-    private void takeTurn(Place place) {
+    private void takeTurn(Task task) {
         var _ =
-                CompletableFuture.completedFuture(place.feed)
+                CompletableFuture.completedFuture(task.feed)
                         .thenComposeAsync(feed -> feed.turn(nanoTime.getAsLong()), threads)
                         .whenComplete((next, failure) -> {
                             if (failure != null) {
-                                end(place.feed.replica(), failure);
+                                end(task.feed.replica(), failure);
                             }
-                            ended(place, failure == null ? next : Next.END);
+                            ended(task, failure == null ? next : Next.END);
                         });
     }
 
     /// Dequeues the first feed that may run.
-    private @Nullable Place next() {
+    private @Nullable Task next() {
         if (inFlight >= TURNS_IN_FLIGHT_MAX) {
             return null;
         }
-        for (Iterator<Place> line = waiting.iterator(); line.hasNext(); ) {
-            Place place = line.next();
-            place.troubled = place.failures > 0;
-            if (!place.troubled || failingInFlight < FAILING_IN_FLIGHT_MAX) {
+        for (Iterator<Task> line = waiting.iterator(); line.hasNext(); ) {
+            Task task = line.next();
+            task.troubled = task.failures > 0;
+            if (!task.troubled || failingInFlight < FAILING_IN_FLIGHT_MAX) {
                 line.remove();
-                return place;
+                return task;
             }
         }
         return null;
     }
 
-    private synchronized void ended(Place place, Next next) {
+    private synchronized void ended(Task task, Next next) {
         inFlight--;
-        failingInFlight -= place.troubled ? 1 : 0;
-        place.busy = false;
+        failingInFlight -= task.troubled ? 1 : 0;
+        task.busy = false;
         switch (next) {
             case MORE -> {
-                place.failures = 0;
-                again(place);
+                task.failures = 0;
+                again(task);
             }
             case YIELD -> {
-                place.failures = 0;
+                task.failures = 0;
                 long now = nanoTime.getAsLong();
-                long round = now - place.feed.roundBegunNanos();
-                place.notBeforeNanos = now + replicas.pacer().pauseNanos(Priority.NORMAL, round);
+                long round = now - task.feed.roundBegunNanos();
+                task.notBeforeNanos = now + replicas.pacer().pauseNanos(Priority.NORMAL, round);
             }
-            case AGAIN -> again(place);
-            case REST -> {
-                place.failures = 0;
-                if (place.calledAgain) {
-                    again(place);
+            case AGAIN -> again(task);
+            case IDLE -> {
+                task.failures = 0;
+                if (task.wokenAgain) {
+                    again(task);
                 }
             }
-            case PAUSE -> {
-                int doublings = Math.min(place.failures++, PAUSE_DOUBLINGS_MAX);
-                place.notBeforeNanos = nanoTime.getAsLong() + (PAUSE_NANOS_MIN << doublings);
+            case BACK_OFF -> {
+                int doublings = Math.min(task.failures++, PAUSE_DOUBLINGS_MAX);
+                task.notBeforeNanos = nanoTime.getAsLong() + (PAUSE_NANOS_MIN << doublings);
             }
             case END -> {
-                places.remove(place.id, place);
-                place.feed.shown().end();
+                tasks.remove(task.id, task);
+                task.feed.watermark().end();
             }
         }
         start();
     }
 
-    private void again(Place place) {
-        place.busy = true;
-        waiting.addLast(place);
+    private void again(Task task) {
+        task.busy = true;
+        waiting.addLast(task);
     }
 
     private static void end(Replica replica, Throwable failure) {
@@ -299,8 +299,8 @@ public final class IndexFeeder implements IndexBarriers {
     /// The time of the oldest change not yet in an index, in epoch milliseconds; 0 if there is
     /// none.
     public synchronized long behindSinceMs() {
-        return places.values().stream()
-                .mapToLong(place -> place.feed.behindSinceMs())
+        return tasks.values().stream()
+                .mapToLong(task -> task.feed.behindSinceMs())
                 .filter(since -> since > 0)
                 .min()
                 .orElse(0);
@@ -308,7 +308,7 @@ public final class IndexFeeder implements IndexBarriers {
 
     /// The same for one partition and index.
     public synchronized long behindSinceMs(PartitionId partition, KeyspaceId index) {
-        Place place = places.get(new Id(partition, index));
-        return place == null ? 0 : place.feed.behindSinceMs();
+        Task task = tasks.get(new Id(partition, index));
+        return task == null ? 0 : task.feed.behindSinceMs();
     }
 }

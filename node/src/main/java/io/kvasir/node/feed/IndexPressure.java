@@ -35,7 +35,7 @@ final class IndexPressure {
 
     /// @param nowMs the time on the clock that timestamps changes
     /// @param logIsFull whether the change log has reached its disk quota
-    void look(String name, Lag behind, long nowMs, boolean logIsFull) {
+    void update(String name, Lag behind, long nowMs, boolean logIsFull) {
         boolean isSlow = behind.responsive > 0 && nowMs - behind.responsive > LAG_MS_MAX;
         long since = isSlow ? behind.responsive : logIsFull ? behind.silent : 0;
         if (since == 0) {

@@ -20,13 +20,13 @@ final class IndexWatermark {
 
     /// Records that the index reflects all of the partition's changes in this epoch up to a
     /// version. Progress from other epochs is discarded, because a merge may have added changes.
-    void reached(Epoch now, long shown) {
+    void reached(Epoch now, long reached) {
         report(
                 () -> {
-                    version = now.equals(epoch) ? Math.max(version, shown) : shown;
+                    version = now.equals(epoch) ? Math.max(version, reached) : reached;
                     epoch = now;
                 },
-                waiter -> !waiter.epoch.equals(now) || isShown(waiter.epoch, waiter.version));
+                waiter -> !waiter.epoch.equals(now) || hasReached(waiter.epoch, waiter.version));
     }
 
     /// Completes the waiters whose deadline has passed.
@@ -41,7 +41,7 @@ final class IndexWatermark {
 
     private void report(Runnable change, Predicate<Waiter> isOver) {
         List<Waiter> over = new ArrayList<>(0);
-        List<Boolean> shown = new ArrayList<>(0);
+        List<Boolean> reached = new ArrayList<>(0);
         synchronized (this) {
             change.run();
             for (Iterator<Waiter> each = waiters.iterator(); each.hasNext(); ) {
@@ -49,23 +49,23 @@ final class IndexWatermark {
                 if (isOver.test(waiter)) {
                     each.remove();
                     over.add(waiter);
-                    shown.add(isShown(waiter.epoch, waiter.version));
+                    reached.add(hasReached(waiter.epoch, waiter.version));
                 }
             }
         }
         for (int i = 0; i < over.size(); i++) {
-            over.get(i).notified.complete(shown.get(i));
+            over.get(i).notified.complete(reached.get(i));
         }
     }
 
-    private boolean isShown(Epoch requested, long least) {
+    private boolean hasReached(Epoch requested, long least) {
         return requested.equals(epoch) && version >= least;
     }
 
     /// @return whether the index reflects the changes; completes on a feed thread, so dependent
     ///   work must run elsewhere
     synchronized CompletableFuture<Boolean> reaches(Epoch requested, long least, long untilNanos) {
-        if (isShown(requested, least)) {
+        if (hasReached(requested, least)) {
             return CompletableFuture.completedFuture(true);
         }
         Waiter waiter = new Waiter(requested, least, untilNanos, new CompletableFuture<>());

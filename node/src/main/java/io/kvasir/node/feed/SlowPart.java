@@ -15,7 +15,7 @@ final class SlowPart {
     boolean busy;
 
     /// Whether the current or last turn is a backfill turn.
-    boolean walks;
+    boolean backfills;
 
     /// Whether the partition has responded promptly since its last slow response or failure.
     boolean responsive;

@@ -116,7 +116,7 @@ final class SlowParts {
         }
         part.busy = true;
         part.goal = rest;
-        part.walks = part.reached.walk().isPresent() && !part.walks;
+        part.backfills = part.reached.walk().isPresent() && !part.backfills;
         return true;
     }
 
