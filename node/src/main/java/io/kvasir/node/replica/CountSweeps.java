@@ -12,13 +12,16 @@ import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.count.Counts;
 import io.kvasir.node.partition.count.Counts.Recount;
 import io.kvasir.node.partition.count.LocalIndexSizes;
+import io.kvasir.node.partition.count.TableCount;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.runtime.time.DueQueue;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -37,6 +40,15 @@ final class CountSweeps {
 
     /// The attempts to start a scan between two log entries.
     private static final int BEGINNINGS_MAX = 100;
+
+    private static final SweepTrigger UNSURE =
+            SweepTrigger.onPut(
+                            Space.COUNT,
+                            count ->
+                                    isUnsure(count.key(), count.value())
+                                            ? DueQueue.NOW
+                                            : DueQueue.NEVER)
+                    .startingWith(CountSweeps::unsureTables);
 
     private final BooleanSupplier mayCount;
     private final LongSupplier nanos;
@@ -71,18 +83,29 @@ final class CountSweeps {
             searched.put(state.partition(), state.epoch());
         }
         BackgroundPacer.Task task = pacer.begin(Priority.LOW);
-        replica.counts()
-                .forEach((keyspace, count) -> {
-                    if (count.unsure() > 0) {
-                        recount(replica, new KeyspaceId(keyspace), task);
-                    }
-                });
+        replica.dueTables(UNSURE).runDue(nanos.getAsLong(), table -> recount(replica, table, task));
     }
 
-    /// Drops the state of all other partitions.
+    private static boolean isUnsure(Bytes key, Bytes count) {
+        return TableCount.decode(key, count).unsure() > 0;
+    }
+
+    private static List<Integer> unsureTables(Replica replica) {
+        return unsureTables(replica, replica.state().range());
+    }
+
+    private static List<Integer> unsureTables(Replica replica, KeyRange range) {
+        return Counts.sum(records(replica.store(), range)).entrySet().stream()
+                .filter(count -> count.getValue().unsure() > 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /// Drops the state of all other partitions, and the pauses that have ended.
     void retain(Set<PartitionId> held) {
         searched.keySet().retainAll(held);
-        due.keySet().removeIf(table -> !held.contains(table.partition()));
+        long now = nanos.getAsLong();
+        due.values().removeIf(time -> time - now <= 0);
     }
 
     /// Finds tables with no writes since counting was enabled, and marks them for a recount.
@@ -124,23 +147,31 @@ final class CountSweeps {
                 .map(end -> owned.intersection(new KeyRange(end, null)));
     }
 
-    private void recount(Replica replica, KeyspaceId keyspace, BackgroundPacer.Task task) {
+    /// @return when to check the table again, because a recount can fail
+    private long recount(Replica replica, KeyspaceId keyspace, BackgroundPacer.Task task) {
         Table table = new Table(replica.partition(), keyspace);
         long begunNanos = nanos.getAsLong();
-        if (begunNanos - due.getOrDefault(table, begunNanos) < 0) {
-            return;
+        long pausedUntil = due.getOrDefault(table, begunNanos);
+        if (begunNanos - pausedUntil < 0) {
+            return pausedUntil;
+        }
+        KeyRange owned = replica.state().range().intersection(GlobalKey.keyspaceRange(keyspace));
+        if (owned == null || unsureTables(replica, owned).isEmpty()) {
+            return DueQueue.NEVER;
         }
         Optional<Recount> found = look(replica, keyspace, task::pause);
         long endedNanos = nanos.getAsLong();
         // After an abandoned scan of a large table, the full pause would take hours.
         long tookNanos = found.isPresent() ? endedNanos - begunNanos : 0;
-        due.put(table, endedNanos + Math.max(PAUSE_MIN_NANOS, PAUSE_OF_TABLE * tookNanos));
+        long nextNanos = endedNanos + Math.max(PAUSE_MIN_NANOS, PAUSE_OF_TABLE * tookNanos);
+        due.put(table, nextNanos);
         if (found.isPresent()) {
             Recount seen = found.get();
             var _ =
                     replica.proposer()
                             .submit((state, nowMs, view) -> Counts.recount(state, seen, view));
         }
+        return nextNanos;
     }
 
     /// Scans a table's items as of a point between two entries; empty if the partition holds none

@@ -17,6 +17,7 @@ import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.runtime.time.DueQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalIndexBackfill {
     private static final int ITEMS_PER_ENTRY_MAX = 1000;
     private static final int ENTRY_BYTES_MAX = 256 << 10;
+    private static final SweepTrigger RULES = SweepTrigger.onRules();
 
     private final Replica replica;
     private final PartitionState begun;
@@ -47,15 +49,18 @@ final class LocalIndexBackfill {
     }
 
     static void sweep(Replica replica, BackgroundPacer pacer) {
+        replica.dueTables(RULES).runDue(DueQueue.NOW, table -> sweep(replica, table, pacer));
+    }
+
+    /// @return the table's next due time; it stays due until its rules record the backfill's end
+    private static long sweep(Replica replica, KeyspaceId table, BackgroundPacer pacer) {
         PartitionState state = replica.state();
-        state.tables()
-                .rules()
-                .forEach((keyspace, rules) -> {
-                    if (rules.lacksPointers()) {
-                        new LocalIndexBackfill(replica, state, new KeyspaceId(keyspace), rules)
-                                .run(pacer.begin(Priority.NORMAL));
-                    }
-                });
+        TableRules rules = state.tables().rules(table).orElse(null);
+        if (rules == null || !rules.lacksPointers()) {
+            return DueQueue.NEVER;
+        }
+        new LocalIndexBackfill(replica, state, table, rules).run(pacer.begin(Priority.NORMAL));
+        return DueQueue.NOW;
     }
 
     private void run(BackgroundPacer.Task task) {

@@ -25,10 +25,15 @@ import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.Errors;
+import io.kvasir.runtime.time.DueQueue;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +54,12 @@ final class TtlSweeps {
     private static final int ITEMS_WALKED_MAX = 4000;
     private static final int WALKED_BYTES_MAX = 256 << 10;
     private static final int NOTE_OVERHEAD_BYTES = 64;
+
+    /// A table is due in the step of its earliest TTL record.
+    private static final SweepTrigger EXPIRY =
+            SweepTrigger.onPut(Space.EXPIRY, record -> TtlKey.stepOf(record.key()));
+
+    private static final SweepTrigger BACKFILL = SweepTrigger.onRules();
 
     private final Executor threads;
     private final BackgroundPacer pacer;
@@ -74,8 +85,14 @@ final class TtlSweeps {
 
     /// Starts the pending work in a partition that this node leads, unless it is already running.
     void sweep(Replica replica, long nowSeconds) {
-        if (nowSeconds > 0 && !replica.state().tables().rules().isEmpty()) {
+        if (nowSeconds <= 0) {
+            return;
+        }
+        if (replica.state().tables().sweep().isInProgress()
+                || replica.dueTables(EXPIRY).nextTime() <= TtlKey.lastOver(nowSeconds)) {
             var _ = begin(replica, deleting, () -> expire(replica, nowSeconds));
+        }
+        if (replica.dueTables(BACKFILL).nextTime() == DueQueue.NOW) {
             var _ = backfill(replica, nowSeconds);
         }
     }
@@ -124,19 +141,20 @@ final class TtlSweeps {
         TtlSweep known = replica.state().tables().sweep();
         if (!revisited.contains(replica.partition())) {
             // Earlier releases could end a sweep without one table's records.
+            Deque<KeyspaceId> all = new ArrayDeque<>();
+            replica.state().tables().rules().keySet().forEach(id -> all.add(new KeyspaceId(id)));
             return then(
-                    delete(replica, new TtlSweep(-1, known.done()), nowSeconds, Bytes.EMPTY),
+                    delete(replica, new TtlSweep(-1, known.done()), nowSeconds, all, Bytes.EMPTY),
                     () -> {
                         revisited.add(replica.partition());
                         return expire(replica, nowSeconds);
                     });
         }
         if (known.isInProgress()) {
-            return delete(replica, known, nowSeconds, Bytes.EMPTY);
+            return deleteDue(replica, nowSeconds);
         }
         long over = TtlKey.lastOver(nowSeconds);
-        TtlSweep due = new TtlSweep(known.done(), over);
-        if (!due.isInProgress() || notes(replica, due, Bytes.EMPTY, 1).isEmpty()) {
+        if (!hasDueRecords(replica, over)) {
             return CompletableFuture.completedFuture(true);
         }
         return then(
@@ -144,17 +162,51 @@ final class TtlSweeps {
                         .submit(
                                 SystemCommand.exclusive(
                                         (state, nowMs, view) -> TtlEntries.open(state, over))),
-                () -> delete(replica, replica.state().tables().sweep(), nowSeconds, Bytes.EMPTY));
+                () -> deleteDue(replica, nowSeconds));
     }
 
-    /// @param from the store key to resume at
+    /// Moves each table that is due by a step to the step of its first TTL record.
+    private static boolean hasDueRecords(Replica replica, long step) {
+        boolean[] any = {false};
+        replica.dueTables(EXPIRY)
+                .runDue(
+                        step,
+                        table -> {
+                            long done = replica.state().tables().sweep().done();
+                            List<Bytes> first = keys(replica, TtlKey.after(table, done), 1);
+                            long due =
+                                    first.isEmpty()
+                                            ? DueQueue.NEVER
+                                            : TtlKey.stepOf(first.getFirst());
+                            any[0] |= due <= step;
+                            return due;
+                        });
+        return any[0];
+    }
+
+    /// Runs the open sweep. No record is added to its steps, so the queue has all of their tables.
+    private CompletableFuture<Boolean> deleteDue(Replica replica, long nowSeconds) {
+        TtlSweep sweep = replica.state().tables().sweep();
+        DueQueue<KeyspaceId> queue = replica.dueTables(EXPIRY);
+        List<KeyspaceId> tables = queue.takeDue(sweep.open());
+        // However this sweep ends, the next one looks up their remaining records.
+        tables.forEach(table -> queue.schedule(table, DueQueue.NOW));
+        return delete(replica, sweep, nowSeconds, new ArrayDeque<>(tables), Bytes.EMPTY);
+    }
+
+    /// @param tables the tables that remain to be swept
+    /// @param from the store key at which the first of them resumes
     private CompletableFuture<Boolean> delete(
-            Replica replica, TtlSweep sweep, long nowSeconds, Bytes from) {
+            Replica replica,
+            TtlSweep sweep,
+            long nowSeconds,
+            Deque<KeyspaceId> tables,
+            Bytes from) {
         if (!sweep.isInProgress()) {
             return CompletableFuture.completedFuture(true);
         }
         BackgroundPacer.Task step = pacer.begin(Priority.NORMAL);
-        List<Bytes> found = notes(replica, sweep, from, NOTES_READ_MAX);
+        List<Bytes> found = nextRecords(replica, sweep, tables, from);
         if (found.isEmpty()) {
             return replica.proposer()
                     .submit((state, nowMs, view) -> TtlEntries.close(state, sweep.open()));
@@ -175,7 +227,7 @@ final class TtlSweeps {
                 done.thenCompose(step::end),
                 () -> {
                     deleted.add(items.get());
-                    return delete(replica, sweep, nowSeconds, notes.getLast().successor());
+                    return delete(replica, sweep, nowSeconds, tables, notes.getLast().successor());
                 });
     }
 
@@ -212,48 +264,61 @@ final class TtlSweeps {
         return notes;
     }
 
-    /// The next TTL records in these time steps, in key order and all from one table.
-    private static List<Bytes> notes(Replica replica, TtlSweep steps, Bytes from, int limit) {
-        List<Bytes> notes = new ArrayList<>();
-        List<Integer> keyspaces = new ArrayList<>(replica.state().tables().rules().keySet());
-        keyspaces.sort(Integer::compareUnsigned);
-        for (int keyspace : keyspaces) {
+    /// The next TTL records in these time steps, in key order and all from one table. Removes the
+    /// leading tables that have none.
+    private static List<Bytes> nextRecords(
+            Replica replica, TtlSweep steps, Deque<KeyspaceId> tables, Bytes from) {
+        for (Bytes start = from; !tables.isEmpty(); start = Bytes.EMPTY) {
             KeyRange left =
-                    TtlKey.ofTable(new KeyspaceId(keyspace), steps)
-                            .intersection(new KeyRange(from, null));
-            if (left != null && notes.isEmpty()) {
-                replica.store()
-                        .scan(
-                                left,
-                                Direction.FORWARD,
-                                Tier.DISK,
-                                (key, value) -> {
-                                    notes.add(key);
-                                    return notes.size() < limit;
-                                });
+                    TtlKey.ofTable(tables.getFirst(), steps)
+                            .intersection(new KeyRange(start, null));
+            List<Bytes> found = left == null ? List.of() : keys(replica, left, NOTES_READ_MAX);
+            if (!found.isEmpty()) {
+                return found;
             }
+            tables.removeFirst();
         }
-        return notes;
+        return List.of();
+    }
+
+    private static List<Bytes> keys(Replica replica, KeyRange range, int limit) {
+        List<Bytes> keys = new ArrayList<>();
+        replica.store()
+                .scan(
+                        range,
+                        Direction.FORWARD,
+                        Tier.DISK,
+                        (key, _) -> keys.add(key) && keys.size() < limit);
+        return keys;
     }
 
     /// Indexes the expiry times of one batch of items, and continues until all tables are done.
     private CompletableFuture<Boolean> walk(Replica replica, long nowSeconds) {
-        for (int each : replica.state().tables().rules().keySet()) {
-            KeyspaceId keyspace = new KeyspaceId(each);
-            Optional<TtlRule> rule = replica.state().tables().ttlRule(keyspace);
-            if (rule.isPresent() && rule.get().walk().isPresent()) {
-                BackgroundPacer.Task step = pacer.begin(Priority.NORMAL);
-                return then(
-                        walk(replica, keyspace, rule.get(), rule.get().walk().get(), nowSeconds)
-                                .thenCompose(step::end),
-                        () -> walk(replica, nowSeconds));
-            }
+        SequencedMap<KeyspaceId, TtlRule> pending = new LinkedHashMap<>();
+        replica.dueTables(BACKFILL)
+                .runDue(
+                        DueQueue.NOW,
+                        table -> {
+                            replica.state()
+                                    .tables()
+                                    .ttlRule(table)
+                                    .filter(rule -> rule.walk().isPresent())
+                                    .ifPresent(rule -> pending.put(table, rule));
+                            return pending.containsKey(table) ? DueQueue.NOW : DueQueue.NEVER;
+                        });
+        var first = pending.firstEntry();
+        if (first == null) {
+            return CompletableFuture.completedFuture(true);
         }
-        return CompletableFuture.completedFuture(true);
+        BackgroundPacer.Task step = pacer.begin(Priority.NORMAL);
+        return then(
+                walk(replica, first.getKey(), first.getValue(), nowSeconds).thenCompose(step::end),
+                () -> walk(replica, nowSeconds));
     }
 
     private static CompletableFuture<Boolean> walk(
-            Replica replica, KeyspaceId keyspace, TtlRule rule, Bytes from, long nowSeconds) {
+            Replica replica, KeyspaceId keyspace, TtlRule rule, long nowSeconds) {
+        Bytes from = rule.walk().orElseThrow();
         KeyRange owned = replica.state().range().intersection(GlobalKey.keyspaceRange(keyspace));
         KeyRange left = owned == null ? null : owned.intersection(new KeyRange(from, null));
         Scanned walked = new Scanned(rule, nowSeconds);

@@ -46,6 +46,11 @@ public final class TtlKey {
         return new Mutation.Put(key, Checksum.seal(key, new byte[Checksum.BYTES]));
     }
 
+    /// Extracts the time step from a store key.
+    public static long stepOf(Bytes storeKey) {
+        return Integer.toUnsignedLong(ByteBuffer.wrap(storeKey.array()).getInt(STEP_AT));
+    }
+
     /// Extracts the item's global key from a store key.
     public static Bytes globalKey(Bytes storeKey) {
         byte[] key = storeKey.array();
@@ -66,6 +71,12 @@ public final class TtlKey {
         Bytes all = ofTable(keyspace).start();
         return new KeyRange(
                 all.concat(stepBytes(sweep.done() + 1)), all.concat(stepBytes(sweep.open() + 1)));
+    }
+
+    /// Returns the part of a table's expiry index that follows a step.
+    public static KeyRange after(KeyspaceId keyspace, long step) {
+        KeyRange all = ofTable(keyspace);
+        return new KeyRange(all.start().concat(stepBytes(step + 1)), all.end());
     }
 
     private static Bytes stepBytes(long step) {
