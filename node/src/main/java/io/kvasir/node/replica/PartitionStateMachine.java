@@ -176,7 +176,7 @@ final class PartitionStateMachine implements StateMachine {
         splitListener = listener;
     }
 
-    /// Sets the listener called on the apply thread when there are changes for global indexes.
+    /// Sets the listener called on the apply thread when global indexes may have work.
     void onIndexChange(Runnable listener) {
         indexChangeListener = listener;
     }
@@ -262,9 +262,10 @@ final class PartitionStateMachine implements StateMachine {
     @Override
     public Outcome apply(LogPosition position, Bytes entry) {
         Transition transition;
+        PartitionState before;
         boolean split;
         synchronized (writing) {
-            PartitionState before = state;
+            before = state;
             transition =
                     Transition.apply(
                             before, position, entry, range -> Splits.locksWithin(store, range));
@@ -284,9 +285,7 @@ final class PartitionStateMachine implements StateMachine {
         if (split) {
             splitListener.run();
         }
-        // Without table rules there are no change records and no waiters.
-        if (!transition.state().tables().rules().isEmpty()
-                && changes.applied(transition.mutations())) {
+        if (changes.applied(before, transition.state(), transition.mutations())) {
             indexChangeListener.run();
         }
         return transition
@@ -370,6 +369,7 @@ final class PartitionStateMachine implements StateMachine {
                 applied.set(installed.applied().index());
                 dueTables.reset();
             }
+            changes.installed(state);
             snapshots.installed(partition());
             splitListener.run();
             return position;
