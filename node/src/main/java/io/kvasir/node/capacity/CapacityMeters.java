@@ -3,12 +3,16 @@ package io.kvasir.node.capacity;
 import io.kvasir.proto.internal.v1.KeyspaceHotKeys;
 import io.kvasir.proto.internal.v1.KeyspaceShares;
 import io.kvasir.proto.internal.v1.KeyspaceUse;
+import io.kvasir.runtime.time.DueQueue;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -32,8 +36,15 @@ public final class CapacityMeters {
     private final LongSupplier nanos;
     private final Runnable reportSoon;
     private volatile long reportedNanos;
-    private int nextIdle;
-    private int nextHot;
+
+    /// The keyspaces that were used since their last sample, or whose rates have yet to fall to 0.
+    private final DueQueue<Integer> active = new DueQueue<>();
+
+    /// The keyspaces with sampled keys, at time 0, after those that the last heartbeat left out.
+    private final DueQueue<Integer> withHotKeys = new DueQueue<>();
+
+    /// All meters, in the order of their next report while idle.
+    private final Deque<KeyspaceMeter> rotation = new ConcurrentLinkedDeque<>();
 
     /// @param nanos the monotonic clock
     /// @param reportSoon requests an early heartbeat; must not block
@@ -57,38 +68,62 @@ public final class CapacityMeters {
     }
 
     private KeyspaceMeter create(int keyspace) {
-        return meters.computeIfAbsent(keyspace, _ -> new KeyspaceMeter(keyspace, nanos));
+        return meters.computeIfAbsent(
+                keyspace,
+                _ -> {
+                    KeyspaceMeter meter =
+                            new KeyspaceMeter(
+                                    keyspace,
+                                    nanos,
+                                    () -> active.schedule(keyspace, DueQueue.NOW),
+                                    () -> withHotKeys.schedule(keyspace, 0));
+                    rotation.addFirst(meter);
+                    return meter;
+                });
     }
 
-    /// Samples all meters for a heartbeat.
+    /// Samples the active meters and a few idle ones for a heartbeat.
     public synchronized List<KeyspaceUse> report() {
         long now = nanos.getAsLong();
         double seconds = Math.max(1, now - reportedNanos) / NANOS_PER_SECOND;
         reportedNanos = now;
-        List<KeyspaceUse> reported = new ArrayList<>();
-        List<KeyspaceUse> idle = new ArrayList<>();
-        for (KeyspaceMeter meter : meters.values()) {
-            KeyspaceUse use = meter.sample(seconds);
-            boolean isIdle =
-                    use.getRead().getSerializedSize() + use.getWrite().getSerializedSize() == 0;
-            (isIdle ? idle : reported).add(use);
+        Map<Integer, KeyspaceUse> reported = new LinkedHashMap<>();
+        for (int keyspace : active.takeDue(DueQueue.NOW)) {
+            KeyspaceMeter meter = meters.get(keyspace);
+            if (meter != null) {
+                reported.put(keyspace, sample(meter, seconds));
+            }
         }
-        for (int i = 0; i < Math.min(idle.size(), IDLE_REPORTED_MAX); i++) {
-            nextIdle = (nextIdle + 1) % idle.size();
-            reported.add(idle.get(nextIdle));
+        int wanted = reported.size() + IDLE_REPORTED_MAX;
+        for (int left = meters.size(); left > 0 && reported.size() < wanted; left--) {
+            KeyspaceMeter meter = rotation.removeFirst();
+            rotation.addLast(meter);
+            reported.computeIfAbsent(meter.keyspace, _ -> sample(meter, seconds));
         }
-        return reported;
+        return List.copyOf(reported.values());
+    }
+
+    private static KeyspaceUse sample(KeyspaceMeter meter, double seconds) {
+        KeyspaceUse use = meter.sample(seconds);
+        if (use.getRead().getSerializedSize() + use.getWrite().getSerializedSize() > 0) {
+            meter.dirty.set();
+        }
+        return use;
     }
 
     /// Collects the hot keys for a heartbeat. Keyspaces that do not fit keep their samples, and
     /// come first in the next one.
     public synchronized List<KeyspaceHotKeys> reportHotKeys() {
-        List<KeyspaceMeter> all = List.copyOf(meters.values());
         List<KeyspaceHotKeys> reported = new ArrayList<>();
         int bytes = 0;
-        for (int i = 0; i < all.size() && bytes < HOT_KEY_BYTES_MAX; i++) {
-            nextHot = (nextHot + 1) % all.size();
-            Optional<KeyspaceHotKeys> keys = all.get(nextHot).hotKeys.drain();
+        for (int keyspace : withHotKeys.takeDue(0)) {
+            if (bytes >= HOT_KEY_BYTES_MAX) {
+                withHotKeys.schedule(keyspace, DueQueue.NOW);
+                continue;
+            }
+            Optional<KeyspaceHotKeys> keys =
+                    Optional.ofNullable(meters.get(keyspace))
+                            .flatMap(meter -> meter.hotKeys.drain());
             if (keys.isPresent()) {
                 reported.add(keys.get());
                 bytes += keys.get().getSerializedSize();
@@ -101,7 +136,8 @@ public final class CapacityMeters {
     public synchronized void accept(List<KeyspaceShares> response) {
         for (KeyspaceShares shares : response) {
             if (shares.getTable().isEmpty()) {
-                meters.remove(shares.getKeyspace());
+                Optional.ofNullable(meters.remove(shares.getKeyspace()))
+                        .ifPresent(rotation::removeLastOccurrence);
                 metrics.remove(shares.getKeyspace());
             } else {
                 KeyspaceMeter meter = create(shares.getKeyspace());

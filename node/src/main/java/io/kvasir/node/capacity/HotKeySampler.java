@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 /// The key samples of one table or global index on this node. A sample exists only while the mode
 /// of Contributor Insights asks for it.
 final class HotKeySampler {
+    final DirtyFlag dirty;
     private final int keyspace;
     private volatile @Nullable KeySample accessed;
     private volatile @Nullable KeySample throttled;
 
-    HotKeySampler(int keyspace) {
+    HotKeySampler(int keyspace, DirtyFlag dirty) {
+        this.dirty = dirty;
         this.keyspace = keyspace;
     }
 
@@ -39,6 +41,7 @@ final class HotKeySampler {
 
     /// Returns the keys since the last call; empty if no request was sampled.
     synchronized Optional<KeyspaceHotKeys> drain() {
+        dirty.clear();
         if (throttled == null) {
             return Optional.empty();
         }

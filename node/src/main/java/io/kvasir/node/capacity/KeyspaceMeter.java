@@ -23,6 +23,7 @@ public final class KeyspaceMeter {
     final UnitMeter writes;
     final HotKeySampler hotKeys;
 
+    final DirtyFlag dirty;
     private volatile String table = "";
     private volatile String index = "";
     private volatile List<KeyspaceMeter> limitedIndexes = List.of();
@@ -32,11 +33,14 @@ public final class KeyspaceMeter {
     /// never complete.
     private volatile @Nullable AtomicIntegerArray admittedAttempts;
 
-    KeyspaceMeter(int keyspace, LongSupplier nanos) {
+    /// @param onUse called at the first use after a sample
+    /// @param onHotKey called at the first sampled key after the keys were drained
+    KeyspaceMeter(int keyspace, LongSupplier nanos, Runnable onUse, Runnable onHotKey) {
         this.keyspace = keyspace;
-        this.hotKeys = new HotKeySampler(keyspace);
-        this.reads = new UnitMeter(keyspace, Kind.READ, hotKeys, nanos);
-        this.writes = new UnitMeter(keyspace, Kind.WRITE, hotKeys, nanos);
+        this.dirty = new DirtyFlag(onUse);
+        this.hotKeys = new HotKeySampler(keyspace, new DirtyFlag(onHotKey));
+        this.reads = new UnitMeter(keyspace, Kind.READ, hotKeys, dirty, nanos);
+        this.writes = new UnitMeter(keyspace, Kind.WRITE, hotKeys, dirty, nanos);
     }
 
     /// Admits a read, or throttles it.
@@ -76,7 +80,7 @@ public final class KeyspaceMeter {
 
     /// Counts the units of entries delivered to this GSI, which their writes have paid for.
     public void countDelivered(double units) {
-        writes.consumed.add(units);
+        writes.consume(units);
     }
 
     /// Samples the key of an entry delivered to this GSI.
@@ -84,6 +88,7 @@ public final class KeyspaceMeter {
         KeySample sample = hotKeys.accessed();
         if (sample != null) {
             sample.addItem(ItemCodec.toWire(entry));
+            hotKeys.dirty.set();
         }
     }
 
@@ -106,6 +111,7 @@ public final class KeyspaceMeter {
     }
 
     KeyspaceUse sample(double seconds) {
+        dirty.clear();
         return KeyspaceUse.newBuilder()
                 .setKeyspace(keyspace)
                 .setRead(reads.sample(seconds))

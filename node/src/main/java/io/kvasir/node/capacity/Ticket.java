@@ -84,6 +84,7 @@ public final class Ticket {
         } else {
             sample.addRange(key, rangeEnd);
         }
+        meter.hotKeys.dirty.set();
     }
 
     boolean isPaid() {
@@ -113,7 +114,7 @@ public final class Ticket {
         for (IndexUnits each : inIndexes) {
             own += each.getScope() == IndexScope.LOCAL ? each.getUnits() : 0;
         }
-        meter.consumed.add(own);
+        meter.consume(own);
         addTo(meter.hotKeys.accessed());
         if (shortage != null) {
             shortage.meter().unenforced.increment();

@@ -32,6 +32,7 @@ final class UnitMeter {
 
     final HotKeySampler hotKeys;
 
+    private final DirtyFlag dirty;
     private final int keyspace;
     private final Kind kind;
     private final LongSupplier nanos;
@@ -45,7 +46,8 @@ final class UnitMeter {
     /// A bucket's lack of units for a request.
     record Shortage(UnitMeter meter, Throttling throttling, boolean enforced) {}
 
-    UnitMeter(int keyspace, Kind kind, HotKeySampler hotKeys, LongSupplier nanos) {
+    UnitMeter(int keyspace, Kind kind, HotKeySampler hotKeys, DirtyFlag dirty, LongSupplier nanos) {
+        this.dirty = dirty;
         this.hotKeys = hotKeys;
         this.keyspace = keyspace;
         this.kind = kind;
@@ -66,6 +68,11 @@ final class UnitMeter {
         }
     }
 
+    void consume(double units) {
+        consumed.add(units);
+        dirty.set();
+    }
+
     boolean isEnforced() {
         Limit now = limit;
         return now != null && now.share.getEnforced();
@@ -83,6 +90,7 @@ final class UnitMeter {
         double lack;
         synchronized (this) {
             demand += units;
+            dirty.set();
             lack = now.bucket.lack(units, nowNanos);
             if (lack <= 0) {
                 now.bucket.take(units, nowNanos);
@@ -109,6 +117,7 @@ final class UnitMeter {
             long nowNanos = nanos.getAsLong();
             synchronized (this) {
                 demand += units;
+                dirty.set();
                 now.bucket.take(units, nowNanos);
             }
         }
