@@ -95,7 +95,7 @@ public final class StorageNode implements AutoCloseable {
     private static final Duration TTL_SWEEPS = Duration.ofSeconds(1);
     private static final Duration CHANGE_SWEEPS = Duration.ofSeconds(10);
     private static final Duration COUNT_SWEEPS = Duration.ofSeconds(1);
-    private static final Duration INDEX_SWEEPS = Duration.ofMillis(100);
+    private static final Duration INDEX_SWEEPS = Duration.ofSeconds(10);
     private static final int FEED_THREADS = 2;
 
     /// Change logs may use a tenth of the disk.
@@ -122,7 +122,6 @@ public final class StorageNode implements AutoCloseable {
     private final Salvager salvager;
     private final GrpcLeaderReadIndex leaders;
     private final IndexFeeder indexes;
-    private final OnDemandLoop indexSweeps;
     private final Assignments assignments;
     private final ClusterClock clusterClock;
     private final ClusterMembership membership;
@@ -224,9 +223,6 @@ public final class StorageNode implements AutoCloseable {
                                     this::addressOf, membership.cluster(), tls.credentials()));
             replicas = replicas(cached(rocks), raft, proposers, lookups, hooks);
             indexes = indexFeeder(config, hooks);
-            indexSweeps =
-                    new OnDemandLoop(
-                            threads.loop("index-"), INDEX_SWEEPS, threads.guarded(indexes::sweep));
             capacity = new CapacityMeters(registry, System::nanoTime, heartbeats::reportSoon);
             executor = executor(hooks);
             guardDisk(rocks);
@@ -356,7 +352,6 @@ public final class StorageNode implements AutoCloseable {
 
     private void reconcile() {
         executor.round(System.nanoTime());
-        indexSweeps.runIf(indexes.hasIndexes());
     }
 
     private NodeStore cached(RocksNodeStore rocks) {
@@ -559,6 +554,7 @@ public final class StorageNode implements AutoCloseable {
         threads.every(changes, CHANGE_SWEEPS, replicas::sweepChanges);
         ScheduledExecutorService samples = threads.loop("load-");
         threads.every(samples, LOAD_SAMPLES, () -> replicas.sampleLoad(System.nanoTime()));
+        threads.every(samples, INDEX_SWEEPS, indexes::sweep);
         threads.every(samples, TTL_SWEEPS, replicas::sweepExpired);
         threads.every(threads.loop("count-"), COUNT_SWEEPS, replicas::sweepCounts);
         threads.every(samples, DAMAGE_SWEEPS, replicas::quarantineDamaged);

@@ -48,6 +48,7 @@ final class IndexFeed {
     /// the last one.
     private static final long CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long SLOW_PARTS_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int RECORDS_MAX = 4000;
     private static final int REDIRECTIONS_MAX = 4;
 
@@ -69,7 +70,6 @@ final class IndexFeed {
     private final SlowParts slow = new SlowParts();
     private volatile @Nullable Session session;
     private volatile @Nullable Throwable broken;
-    private volatile boolean idle;
     private boolean backfilledLast;
     private int redirections;
     private long checkpointedNanos;
@@ -86,6 +86,8 @@ final class IndexFeed {
         YIELD,
         /// Retry immediately.
         AGAIN,
+        /// Continue after a change, or after [IndexFeed#waitNanos].
+        WAIT,
         /// Idle until something changes.
         IDLE,
         /// Retry after a backoff.
@@ -130,6 +132,7 @@ final class IndexFeed {
         this.logIsFull = logIsFull;
         this.lagMs = lagMs;
         this.roundBegunNanos = nanoTime.getAsLong();
+        this.checkpointedNanos = roundBegunNanos - CHECKPOINT_INTERVAL_NANOS;
         this.respondedNanos = nanoTime.getAsLong() - SlowParts.RESPONSES_NANOS_MAX;
         this.pressure = new IndexPressure(table, index, replica.proposer().indexBacklogs());
     }
@@ -164,18 +167,15 @@ final class IndexFeed {
         return watermark;
     }
 
-    /// Whether the feed is idle until an item, the leader or the partition's range changes.
-    boolean isIdle() {
-        Session open = session;
-        return idle
-                && open != null
-                && open.term == replica.leadership().term()
-                && open.epoch.equals(replica.state().epoch());
+    /// The time until a feed without new changes must retry its slow parts, or store a checkpoint.
+    long waitNanos(long nowNanos) {
+        return slow.isEmpty()
+                ? checkpointedNanos + CHECKPOINT_INTERVAL_NANOS - nowNanos
+                : SLOW_PARTS_POLL_NANOS;
     }
 
     /// Runs one turn. Reads from disk, and must not be called concurrently.
     CompletableFuture<Next> turn(long nowNanos) {
-        idle = false;
         Throwable failure = broken;
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
@@ -184,14 +184,17 @@ final class IndexFeed {
         long term = replica.leadership().term();
         Optional<FedIndex> fed = fed(state);
         if (fed.isEmpty()) {
-            session = null;
-            slow.clear();
-            behindSinceMs = 0;
-            pressure.end();
+            endSession();
             return CompletableFuture.completedFuture(Next.END);
         }
         Session open = session;
         if (open == null || !open.epoch.equals(state.epoch()) || open.term != term) {
+            // A session costs a log entry, so an idle index gets none.
+            if (isCaughtUp(state, fed.get().rules())) {
+                endSession();
+                watermark.reached(state.epoch(), state.hybridTime());
+                return CompletableFuture.completedFuture(Next.IDLE);
+            }
             slow.clear();
             return open(state, term);
         }
@@ -210,10 +213,37 @@ final class IndexFeed {
                             fed.get().index().name(),
                             behind(),
                             HybridTime.millis(replica.state().hybridTime()),
-                            logIsFull.getAsBoolean());
+                            logIsFull);
                     return checkpoint(next, nowNanos);
                 },
                 threads);
+    }
+
+    private void endSession() {
+        session = null;
+        slow.clear();
+        behindSinceMs = 0;
+        pressure.end();
+    }
+
+    /// Whether the stored checkpoint covers all items and changes.
+    private boolean isCaughtUp(PartitionState state, TableRules rules) {
+        FeedProgress stored = rules.feed(index).orElse(null);
+        if (stored == null || stored.walk().isPresent()) {
+            return false;
+        }
+        boolean[] any = {false};
+        replica.store()
+                .scan(
+                        ChangeRecord.ofTable(table, stored.changes()),
+                        Direction.FORWARD,
+                        Tier.DISK,
+                        (_, _) -> {
+                            any[0] = true;
+                            return false;
+                        });
+        // Changes that a split moved away may already be gone from the store.
+        return !any[0] && replica.state().epoch().equals(state.epoch());
     }
 
     /// The index with the rules of its table.
@@ -314,24 +344,26 @@ final class IndexFeed {
     private CompletableFuture<Next> checkpoint(Next next, long nowNanos) {
         Session open = session;
         if (open == null) {
-            return CompletableFuture.completedFuture(next);
+            // A slow part has found the session superseded.
+            return CompletableFuture.completedFuture(next == Next.IDLE ? Next.BACK_OFF : next);
         }
         FeedProgress reached = slow.reached(open.reached);
         Optional<FeedProgress> stored =
                 replica.state().tables().rules(table).flatMap(rules -> rules.feed(index));
         boolean wasBackfilling = stored.isPresent() && stored.get().walk().isPresent();
         boolean isDue =
-                nowNanos - checkpointedNanos >= CHECKPOINT_INTERVAL_NANOS || (wasBackfilling && reached.walk().isEmpty());
+                nowNanos - checkpointedNanos >= CHECKPOINT_INTERVAL_NANOS
+                        || (wasBackfilling && reached.walk().isEmpty());
         boolean isStored = stored.equals(Optional.of(reached));
+        Next then = next == Next.IDLE && !(isStored && slow.isEmpty()) ? Next.WAIT : next;
         if (isStored || !isDue) {
-            idle = isStored && next == Next.IDLE && slow.isEmpty();
-            return CompletableFuture.completedFuture(next);
+            return CompletableFuture.completedFuture(then);
         }
         checkpointedNanos = nowNanos;
         return replica.proposer()
                 .submit((state, nowMs, view) ->
                         IndexFeeds.advance(state, open.epoch, table, reached, view))
-                .thenApply(_ -> next);
+                .thenApply(_ -> then);
     }
 
     /// One batch of changes or backfilled items, and its delivery.
@@ -477,7 +509,10 @@ final class IndexFeed {
         /// Publishes progress only after the backfill, since older items may be missing until then,
         /// and only while there are no slow parts, which may lag until they rejoin the rest.
         private void advanceWatermark(FeedProgress further) {
-            if (part == null && others.isEmpty() && further.walk().isEmpty()) {
+            if (part == null
+                    && others.isEmpty()
+                    && further.walk().isEmpty()
+                    && replica.state().epoch().equals(open.epoch)) {
                 watermark.reached(open.epoch, complete);
             }
         }

@@ -6,31 +6,43 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.feed.IndexFeed.Next;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
+import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.index.IndexFeeds;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.SweepTrigger;
 import io.kvasir.node.store.CorruptionException;
+import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.proto.Errors;
+import io.kvasir.runtime.time.DueQueue;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The scheduler of global index feeds for all partitions that this node leads. A few turns run at
 /// a time, which bounds memory, and the rest queue. Feeds that failed last, and may be waiting for
-/// an unresponsive index partition, get only some of the slots.
+/// an unresponsive index partition, get only some of the slots. A feed runs after a change to its
+/// own table or on a timer that it set, so an idle one costs nothing.
 public final class IndexFeeder implements IndexBarriers {
     private static final int TURNS_IN_FLIGHT_MAX = 16;
     private static final int FAILING_IN_FLIGHT_MAX = TURNS_IN_FLIGHT_MAX / 2;
@@ -42,29 +54,30 @@ public final class IndexFeeder implements IndexBarriers {
     private final IndexPartitions partitions;
     private final Executor threads;
     private final LongSupplier nanoTime;
-    private final Map<Id, Task> tasks = new TreeMap<>();
+    private final SweepTrigger changes =
+            SweepTrigger.onPut(Space.CHANGE).startingWith(this::tablesToWake);
+
+    /// All feeds, by replica and table. The keys may be read without the lock.
+    private final Map<Replica, Map<KeyspaceId, List<Task>>> tasks = new ConcurrentHashMap<>();
+
+    /// The feeds that are not idle.
+    private final Map<Id, Task> active = new HashMap<>();
+
     private final Deque<Task> waiting = new ArrayDeque<>();
     private final Semaphore turnsOfSlowParts = new Semaphore(FAILING_IN_FLIGHT_MAX);
     private final LongSupplier logBytesMax;
     private final Duration lag;
     private volatile boolean logIsFull;
-    private long measuredNanos;
+    private final AtomicLong measuredNanos;
     private int inFlight;
     private int failingInFlight;
 
-    private record Id(PartitionId partition, KeyspaceId index) implements Comparable<Id> {
-        @Override
-        public int compareTo(Id other) {
-            int byPartition = Long.compare(partition.value(), other.partition.value());
-            return byPartition != 0
-                    ? byPartition
-                    : Integer.compare(index.value(), other.index.value());
-        }
-    }
+    private record Id(PartitionId partition, KeyspaceId index) {}
 
     /// A feed's scheduling state, guarded by the feeder.
     private static final class Task {
         private final Id id;
+        private final KeyspaceId table;
         private final IndexFeed feed;
         private boolean busy;
         private boolean wokenAgain;
@@ -72,7 +85,11 @@ public final class IndexFeeder implements IndexBarriers {
         private int failures;
         private long notBeforeNanos;
 
-        Task(Id id, IndexFeed feed, long nowNanos) {
+        /// When the feed's timer fires; empty if it needs none.
+        private OptionalLong timerNanos = OptionalLong.empty();
+
+        Task(Id id, KeyspaceId table, IndexFeed feed, long nowNanos) {
+            this.table = table;
             this.id = id;
             this.feed = feed;
             this.notBeforeNanos = nowNanos;
@@ -97,61 +114,57 @@ public final class IndexFeeder implements IndexBarriers {
         this.nanoTime = nanoTime;
         this.logBytesMax = logBytesMax;
         this.lag = lag;
-        this.measuredNanos = nanoTime.getAsLong();
-        replicas.onIndexChanges(replica -> feed(replica, true));
+        this.measuredNanos = new AtomicLong(nanoTime.getAsLong());
+        replicas.onIndexChanges(this::feed);
     }
 
-    /// Schedules the feeds of all partitions led here. Must be called periodically to retry
-    /// failures. Does not block.
+    /// Drops the feeds of removed replicas, and starts those of replicas that predate this feeder.
+    /// Does not block.
     public void sweep() {
-        replicas.all().forEach(replica -> feed(replica, false));
-        feeds().forEach(feed -> feed.watermark().giveUp(nanoTime.getAsLong()));
-        measureLog();
+        replicas.all().forEach(this::feed);
+        synchronized (this) {
+            tasks.keySet().removeIf(this::isRemoved);
+        }
     }
 
-    /// Whether a sweep can find work, now or once this node leads its replicas.
-    public boolean hasIndexes() {
-        return !feeds().isEmpty()
-                || replicas.all().stream()
-                        .flatMap(replica -> replica.state().tables().rules().values().stream())
-                        .anyMatch(rules -> !rules.globalIndexes().isEmpty());
-    }
-
-    private synchronized List<IndexFeed> feeds() {
-        return tasks.values().stream().map(task -> task.feed).toList();
+    private boolean isRemoved(Replica replica) {
+        return replicas.get(replica.partition()) != replica;
     }
 
     /// Schedules a turn, because none has run if the latest change affected no index.
     @Override
     public synchronized CompletableFuture<Boolean> pass(
             Replica leader, Requirement wanted, long nanosMax) {
-        long until = nanoTime.getAsLong() + nanosMax;
+        Task task = task(leader, wanted.table(), wanted.index());
         CompletableFuture<Boolean> reached =
-                task(leader, wanted.table(), wanted.index())
-                        .feed
-                        .watermark()
-                        .reaches(wanted.epoch(), wanted.version(), until);
-        if (!reached.isDone()) {
-            wake(leader, wanted.table(), wanted.index(), true);
+                task.feed.watermark().reaches(wanted.epoch(), wanted.version());
+        if (reached.isDone()) {
+            return reached;
         }
-        return reached;
+        wake(task);
+        return leader.timers().completeOnTimeout(reached, false, nanosMax);
     }
 
-    private synchronized void measureLog() {
+    private boolean logIsFull() {
         long now = nanoTime.getAsLong();
-        if (now - measuredNanos >= MEASURED_EVERY_NANOS && !tasks.isEmpty()) {
-            measuredNanos = now;
+        long last = measuredNanos.get();
+        if (now - last >= MEASURED_EVERY_NANOS && measuredNanos.compareAndSet(last, now)) {
             long most = logBytesMax.getAsLong();
-            logIsFull = most > 0 && logBytes() > most;
+            // The first size is an upper bound that visits no table.
+            logIsFull =
+                    most > 0
+                            && bytes(_ -> List.of(Space.CHANGE.all())) > most
+                            && bytes(IndexFeeds::unconsumed) > most;
         }
+        return logIsFull;
     }
 
-    private long logBytes() {
+    private long bytes(Function<PartitionState, List<KeyRange>> ranges) {
         long bytes = 0;
         for (Replica replica : replicas.all()) {
             try {
-                for (KeyRange undelivered : IndexFeeds.unconsumed(replica.state())) {
-                    bytes += replica.store().storedBytes(undelivered);
+                for (KeyRange range : ranges.apply(replica.state())) {
+                    bytes += replica.store().storedBytes(range);
                 }
             } catch (StoreClosedException e) {
                 // The replica was removed.
@@ -160,53 +173,95 @@ public final class IndexFeeder implements IndexBarriers {
         return bytes;
     }
 
-    /// @param changed whether there are new changes for the indexes
-    private void feed(Replica replica, boolean changed) {
-        if (!replica.leadership().ready()) {
+    /// The tables whose feeds may have to start or end.
+    private Set<Integer> tablesToWake(Replica replica) {
+        Set<Integer> tables = new TreeSet<>();
+        tasks.getOrDefault(replica, Map.of()).keySet().forEach(table -> tables.add(table.value()));
+        if (replica.leadership().ready()) {
+            tables.addAll(replica.state().tables().rules().keySet());
+        }
+        return tables;
+    }
+
+    private void feed(Replica replica) {
+        replica.dueTables(changes).takeDue(DueQueue.NOW).forEach(table -> feed(replica, table));
+    }
+
+    /// Also wakes the feeds that are obsolete, whose turn ends them. Followers and tables without a
+    /// global index take no lock, because this runs on the apply thread.
+    private void feed(Replica replica, KeyspaceId table) {
+        List<Index> indexes =
+                replica.state()
+                        .tables()
+                        .rules(table)
+                        .filter(_ -> replica.leadership().ready())
+                        .map(TableRules::globalIndexes)
+                        .orElse(List.of());
+        if (indexes.isEmpty() && !tasks.getOrDefault(replica, Map.of()).containsKey(table)) {
             return;
         }
-        for (var each : replica.state().tables().rules().entrySet()) {
-            TableRules rules = each.getValue();
-            for (Index index : rules.globalIndexes()) {
-                wake(replica, new KeyspaceId(each.getKey()), index.keyspace(), changed);
-            }
+        synchronized (this) {
+            indexes.forEach(index -> task(replica, table, index.keyspace()));
+            List.copyOf(tasksOf(replica, table)).forEach(this::wake);
         }
     }
 
+    private List<Task> tasksOf(Replica replica, KeyspaceId table) {
+        return tasks.getOrDefault(replica, Map.of()).getOrDefault(table, List.of());
+    }
+
+    /// Finds or creates the task of an index.
     private Task task(Replica replica, KeyspaceId table, KeyspaceId index) {
-        Id id = new Id(replica.partition(), index);
-        Task task = tasks.get(id);
-        if (task == null || task.feed.replica() != replica) {
-            if (task != null) {
-                task.feed.watermark().end();
+        for (Task task : tasksOf(replica, table)) {
+            if (task.id.index.equals(index)) {
+                return task;
             }
-            IndexFeed feed =
-                    new IndexFeed(
-                            replica,
-                            table,
-                            index,
-                            partitions,
-                            threads,
-                            turnsOfSlowParts,
-                            nanoTime,
-                            () -> logIsFull,
-                            lag.toMillis());
-            task = new Task(id, feed, nanoTime.getAsLong());
-            tasks.put(id, task);
         }
+        IndexFeed feed =
+                new IndexFeed(
+                        replica,
+                        table,
+                        index,
+                        partitions,
+                        threads,
+                        turnsOfSlowParts,
+                        nanoTime,
+                        this::logIsFull,
+                        lag.toMillis());
+        Task task = new Task(new Id(replica.partition(), index), table, feed, nanoTime.getAsLong());
+        tasks.computeIfAbsent(replica, _ -> new ConcurrentHashMap<>())
+                .computeIfAbsent(table, _ -> new ArrayList<>())
+                .add(task);
         return task;
     }
 
-    private synchronized void wake(
-            Replica replica, KeyspaceId table, KeyspaceId index, boolean changed) {
-        Task task = task(replica, table, index);
-        long now = nanoTime.getAsLong();
+    private void wake(Task task) {
         if (task.busy) {
-            task.wokenAgain |= changed;
-        } else if ((changed || !task.feed.isIdle()) && task.notBeforeNanos - now <= 0) {
-            task.busy = true;
-            waiting.addLast(task);
+            task.wokenAgain = true;
+        } else if (isRemoved(task.feed.replica())) {
+            remove(task);
+        } else if (task.notBeforeNanos - nanoTime.getAsLong() > 0) {
+            wakeAt(task, task.notBeforeNanos);
+        } else {
+            active.put(task.id, task);
+            enqueue(task);
             start();
+        }
+    }
+
+    /// Keeps an earlier timer, because the turn that it starts sets the next one.
+    private void wakeAt(Task task, long nanos) {
+        if (task.timerNanos.isEmpty() || nanos - task.timerNanos.getAsLong() < 0) {
+            task.timerNanos = OptionalLong.of(nanos);
+            Duration delay = Duration.ofNanos(Math.max(0, nanos - nanoTime.getAsLong()));
+            task.feed.replica().timers().schedule(delay, () -> onTimer(task, nanos));
+        }
+    }
+
+    private synchronized void onTimer(Task task, long nanos) {
+        if (task.timerNanos.equals(OptionalLong.of(nanos))) {
+            task.timerNanos = OptionalLong.empty();
+            wake(task);
         }
     }
 
@@ -251,39 +306,64 @@ public final class IndexFeeder implements IndexBarriers {
         inFlight--;
         failingInFlight -= task.troubled ? 1 : 0;
         task.busy = false;
-        switch (next) {
-            case MORE -> {
-                task.failures = 0;
-                again(task);
-            }
-            case YIELD -> {
-                task.failures = 0;
-                long now = nanoTime.getAsLong();
-                long round = now - task.feed.roundBegunNanos();
-                task.notBeforeNanos = now + replicas.pacer().pauseNanos(Priority.NORMAL, round);
-            }
-            case AGAIN -> again(task);
-            case IDLE -> {
-                task.failures = 0;
-                if (task.wokenAgain) {
-                    again(task);
-                }
-            }
-            case BACK_OFF -> {
-                int doublings = Math.min(task.failures++, PAUSE_DOUBLINGS_MAX);
-                task.notBeforeNanos = nanoTime.getAsLong() + (PAUSE_NANOS_MIN << doublings);
-            }
-            case END -> {
-                tasks.remove(task.id, task);
-                task.feed.watermark().end();
-            }
+        if (isRemoved(task.feed.replica())) {
+            remove(task);
+        } else {
+            schedule(task, next, nanoTime.getAsLong());
         }
         start();
     }
 
-    private void again(Task task) {
+    private void schedule(Task task, Next next, long now) {
+        if (next != Next.AGAIN && next != Next.BACK_OFF) {
+            task.failures = 0;
+        }
+        switch (next) {
+            case MORE, AGAIN -> enqueue(task);
+            case YIELD -> {
+                long round = now - task.feed.roundBegunNanos();
+                pause(task, now + replicas.pacer().pauseNanos(Priority.NORMAL, round));
+            }
+            case BACK_OFF ->
+                    pause(
+                            task,
+                            now
+                                    + (PAUSE_NANOS_MIN
+                                            << Math.min(task.failures++, PAUSE_DOUBLINGS_MAX)));
+            case WAIT -> unlessWoken(task, () -> wakeAt(task, now + task.feed.waitNanos(now)));
+            case IDLE -> unlessWoken(task, () -> active.remove(task.id, task));
+            case END -> unlessWoken(task, () -> remove(task));
+        }
+    }
+
+    /// A turn may have missed what woke its feed meanwhile, and nothing would wake it again.
+    private void unlessWoken(Task task, Runnable action) {
+        if (task.wokenAgain) {
+            enqueue(task);
+        } else {
+            action.run();
+        }
+    }
+
+    private void pause(Task task, long untilNanos) {
+        task.notBeforeNanos = untilNanos;
+        wakeAt(task, untilNanos);
+    }
+
+    private void enqueue(Task task) {
         task.busy = true;
         waiting.addLast(task);
+    }
+
+    private void remove(Task task) {
+        task.timerNanos = OptionalLong.empty();
+        active.remove(task.id, task);
+        Map<KeyspaceId, List<Task>> tables = tasks.get(task.feed.replica());
+        if (tables != null) {
+            tables.computeIfPresent(
+                    task.table, (_, all) -> all.remove(task) && all.isEmpty() ? null : all);
+        }
+        task.feed.watermark().end();
     }
 
     private static void end(Replica replica, Throwable failure) {
@@ -299,7 +379,7 @@ public final class IndexFeeder implements IndexBarriers {
     /// The time of the oldest change not yet in an index, in epoch milliseconds; 0 if there is
     /// none.
     public synchronized long behindSinceMs() {
-        return tasks.values().stream()
+        return active.values().stream()
                 .mapToLong(task -> task.feed.behindSinceMs())
                 .filter(since -> since > 0)
                 .min()
@@ -308,7 +388,7 @@ public final class IndexFeeder implements IndexBarriers {
 
     /// The same for one partition and index.
     public synchronized long behindSinceMs(PartitionId partition, KeyspaceId index) {
-        Task task = tasks.get(new Id(partition, index));
+        Task task = active.get(new Id(partition, index));
         return task == null ? 0 : task.feed.behindSinceMs();
     }
 }

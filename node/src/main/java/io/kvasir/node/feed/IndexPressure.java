@@ -4,11 +4,15 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.proposer.IndexBacklogs;
 import io.kvasir.node.proposer.IndexBacklogs.Backlog;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /// Backpressure on a table's writes when one of its indexes lags too far. An index with
 /// unresponsive partitions throttles nothing until the change log reaches its disk quota.
 final class IndexPressure {
     static final long LAG_MS_MAX = 10_000;
+
+    /// A shorter lag is no reason to measure the change log, which can visit every table.
+    private static final long SILENT_MS_MIN = 1_000;
 
     /// The maximum write credit: the changes that one turn can deliver.
     private static final long HEADROOM_MAX = 4_000;
@@ -35,9 +39,13 @@ final class IndexPressure {
 
     /// @param nowMs the time on the clock that timestamps changes
     /// @param logIsFull whether the change log has reached its disk quota
-    void update(String name, Lag behind, long nowMs, boolean logIsFull) {
+    void update(String name, Lag behind, long nowMs, BooleanSupplier logIsFull) {
         boolean isSlow = behind.responsive > 0 && nowMs - behind.responsive > LAG_MS_MAX;
-        long since = isSlow ? behind.responsive : logIsFull ? behind.silent : 0;
+        boolean isSilent = behind.silent > 0 && nowMs - behind.silent > SILENT_MS_MIN;
+        long since =
+                isSlow
+                        ? behind.responsive
+                        : isSilent && logIsFull.getAsBoolean() ? behind.silent : 0;
         if (since == 0) {
             backlogs.clear(index);
             slowestMs = 0;

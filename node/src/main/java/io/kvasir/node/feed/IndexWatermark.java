@@ -3,20 +3,21 @@ package io.kvasir.node.feed;
 import io.kvasir.model.partition.Epoch;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The version up to which an index reflects one partition's changes, and the readers waiting for
-/// it to advance. Uses no threads or timers: the feeder supplies the time.
+/// it to advance. Uses no threads or timers: a reader times out by completing its future.
 final class IndexWatermark {
-    private final List<Waiter> waiters = new ArrayList<>();
+    private final Set<Waiter> waiters = new LinkedHashSet<>();
     private @Nullable Epoch epoch;
     private long version;
 
-    private record Waiter(
-            Epoch epoch, long version, long untilNanos, CompletableFuture<Boolean> notified) {}
+    private record Waiter(Epoch epoch, long version, CompletableFuture<Boolean> notified) {}
 
     /// Records that the index reflects all of the partition's changes in this epoch up to a
     /// version. Progress from other epochs is discarded, because a merge may have added changes.
@@ -27,11 +28,6 @@ final class IndexWatermark {
                     epoch = now;
                 },
                 waiter -> !waiter.epoch.equals(now) || hasReached(waiter.epoch, waiter.version));
-    }
-
-    /// Completes the waiters whose deadline has passed.
-    void giveUp(long nowNanos) {
-        report(() -> {}, waiter -> waiter.untilNanos - nowNanos <= 0);
     }
 
     /// Completes all waiters, because this replica no longer feeds the index.
@@ -64,12 +60,17 @@ final class IndexWatermark {
 
     /// @return whether the index reflects the changes; completes on a feed thread, so dependent
     ///   work must run elsewhere
-    synchronized CompletableFuture<Boolean> reaches(Epoch requested, long least, long untilNanos) {
+    synchronized CompletableFuture<Boolean> reaches(Epoch requested, long least) {
         if (hasReached(requested, least)) {
             return CompletableFuture.completedFuture(true);
         }
-        Waiter waiter = new Waiter(requested, least, untilNanos, new CompletableFuture<>());
+        Waiter waiter = new Waiter(requested, least, new CompletableFuture<>());
         waiters.add(waiter);
+        var _ = waiter.notified.thenRun(() -> remove(waiter));
         return waiter.notified;
+    }
+
+    private synchronized void remove(Waiter waiter) {
+        waiters.remove(waiter);
     }
 }

@@ -176,9 +176,13 @@ final class PartitionStateMachine implements StateMachine {
         splitListener = listener;
     }
 
-    /// Sets the listener called on the apply thread when global indexes may have work.
+    /// Sets the listener called when global indexes may have work. It must not block.
     void onIndexChange(Runnable listener) {
         indexChangeListener = listener;
+    }
+
+    void wakeIndexes() {
+        indexChangeListener.run();
     }
 
     /// Sets the listener called on the apply thread just before a scrub record is stored.
@@ -286,7 +290,7 @@ final class PartitionStateMachine implements StateMachine {
             splitListener.run();
         }
         if (changes.applied(before, transition.state(), transition.mutations())) {
-            indexChangeListener.run();
+            wakeIndexes();
         }
         return transition
                 .ignored()

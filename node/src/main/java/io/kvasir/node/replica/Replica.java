@@ -97,6 +97,7 @@ public final class Replica implements LedPartition {
             proposer.onLeadership(changed);
             machine.dueTables().reset();
             leaderAwaited.changed();
+            machine.wakeIndexes();
         });
     }
 

@@ -9,14 +9,13 @@ import org.junit.jupiter.api.Test;
 class IndexWatermarkTest {
     private static final Epoch EPOCH = new Epoch(3);
     private static final Epoch NEXT = new Epoch(4);
-    private static final long LATE = 1_000;
 
     private final IndexWatermark watermark = new IndexWatermark();
 
     @Test
     void completesWaiterOnceIndexReachesVersion() {
-        CompletableFuture<Boolean> near = watermark.reaches(EPOCH, 5, LATE);
-        CompletableFuture<Boolean> far = watermark.reaches(EPOCH, 9, LATE);
+        CompletableFuture<Boolean> near = watermark.reaches(EPOCH, 5);
+        CompletableFuture<Boolean> far = watermark.reaches(EPOCH, 9);
         watermark.reached(EPOCH, 4);
         assertThat(near).isNotDone();
 
@@ -26,31 +25,30 @@ class IndexWatermarkTest {
         assertThat(far).isNotDone();
         watermark.reached(EPOCH, 12);
         assertThat(far.join()).isTrue();
-        assertThat(watermark.reaches(EPOCH, 12, LATE).join()).isTrue();
+        assertThat(watermark.reaches(EPOCH, 12).join()).isTrue();
     }
 
     @Test
     void ignoresProgressOfOtherEpoch() {
         watermark.reached(EPOCH, 12);
-        CompletableFuture<Boolean> merged = watermark.reaches(NEXT, 7, LATE);
-        CompletableFuture<Boolean> before = watermark.reaches(EPOCH, 20, LATE);
+        CompletableFuture<Boolean> merged = watermark.reaches(NEXT, 7);
+        CompletableFuture<Boolean> before = watermark.reaches(EPOCH, 20);
         assertThat(merged).isNotDone();
 
         watermark.reached(NEXT, 7);
 
         assertThat(merged.join()).isTrue();
         assertThat(before.join()).isFalse();
-        assertThat(watermark.reaches(EPOCH, 1, LATE)).isNotDone();
+        assertThat(watermark.reaches(EPOCH, 1)).isNotDone();
     }
 
     @Test
-    void endsWaitOnTimeoutOrWhenFeedEnds() {
-        CompletableFuture<Boolean> brief = watermark.reaches(EPOCH, 5, 100);
-        CompletableFuture<Boolean> longWait = watermark.reaches(EPOCH, 5, LATE);
+    void keepsOtherReadersAfterTimeoutUntilFeedEnds() {
+        CompletableFuture<Boolean> brief = watermark.reaches(EPOCH, 5);
+        CompletableFuture<Boolean> longWait = watermark.reaches(EPOCH, 5);
 
-        watermark.giveUp(100);
+        brief.complete(false);
 
-        assertThat(brief.join()).isFalse();
         assertThat(longWait).isNotDone();
         watermark.end();
         assertThat(longWait.join()).isFalse();

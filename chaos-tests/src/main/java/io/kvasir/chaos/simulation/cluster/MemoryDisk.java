@@ -33,11 +33,14 @@ import java.util.random.RandomGenerator;
 final class MemoryDisk {
     private final TreeMap<PartitionId, Contents> partitions = new TreeMap<>();
     private final Consumer<Mutation> observer;
+    private final Consumer<KeyRange> scans;
     private boolean cold;
 
     /// @param observer receives every mutation that is written
-    MemoryDisk(Consumer<Mutation> observer) {
+    /// @param scans receives the range of every scan
+    MemoryDisk(Consumer<Mutation> observer, Consumer<KeyRange> scans) {
         this.observer = observer;
+        this.scans = scans;
     }
 
     /// Runs a flush's completion some time later.
@@ -125,7 +128,7 @@ final class MemoryDisk {
             if (contents == null) {
                 throw new IllegalStateException(partition + " has no store");
             }
-            return new Store(partition, contents, flushes, running, () -> cold, observer);
+            return new Store(partition, contents, flushes, running, () -> cold, observer, scans);
         }
 
         @Override
@@ -156,7 +159,8 @@ final class MemoryDisk {
             Delay flushes,
             BooleanSupplier running,
             BooleanSupplier cold,
-            Consumer<Mutation> observer)
+            Consumer<Mutation> observer,
+            Consumer<KeyRange> scans)
             implements PartitionStore {
 
         @Override
@@ -255,6 +259,7 @@ final class MemoryDisk {
 
         @Override
         public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
+            scans.accept(range);
             NavigableMap<Bytes, Bytes> part = part(range);
             List<Map.Entry<Bytes, Bytes>> snapshot =
                     new ArrayList<>(

@@ -98,6 +98,7 @@ public final class SimulatedNodes {
     private final MemoryDisk.Delay flushes;
     private Level level = Level.OF_BUILD;
     private Consumer<Mutation> writeObserver = _ -> {};
+    private Consumer<KeyRange> scanObserver = _ -> {};
     private Front front = (_, service) -> service.bindService().getMethods();
     private int copies;
     private boolean isAddingMember;
@@ -199,7 +200,8 @@ public final class SimulatedNodes {
     }
 
     private MemoryDisk newDisk() {
-        return new MemoryDisk(mutation -> writeObserver.accept(mutation));
+        return new MemoryDisk(
+                mutation -> writeObserver.accept(mutation), range -> scanObserver.accept(range));
     }
 
     private Replicas run(SimulatedServer server) {
@@ -292,6 +294,11 @@ public final class SimulatedNodes {
     /// Reports every mutation that any replica writes to its store.
     public void observeWrites(Consumer<Mutation> observer) {
         writeObserver = observer;
+    }
+
+    /// Reports the store keys of every scan on any replica.
+    public void observeScans(Consumer<KeyRange> observer) {
+        scanObserver = observer;
     }
 
     /// Calls a method of a node's service directly.
