@@ -79,6 +79,9 @@ public record Level(int value) implements Comparable<Level> {
     /// Routers run jobs that put or delete items in bulk.
     public static final Level BULK_JOBS = new Level(10);
 
+    /// Idle tables share the leases and cuts of point-in-time recovery and of replication.
+    public static final Level IDLE_TABLES = BULK_JOBS;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = BULK_JOBS;
 
