@@ -1,0 +1,5 @@
+/// Immutable collections that servers and clients share. Pure.
+@NullMarked
+package io.kvasir.model.collection;
+
+import org.jspecify.annotations.NullMarked;
