@@ -3,12 +3,16 @@ package io.kvasir.router.access;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableName;
+import io.kvasir.routing.map.ClusterMap;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +23,9 @@ public final class TableWarnings {
 
     private final boolean encryptedVolumes;
     private final Optional<AccessControl> enforcing;
-    private Set<String> logged = Set.of();
+    private final Map<TableName, List<String>> logged = new HashMap<>();
+    private ClusterMap checked = ClusterMap.EMPTY;
+    private List<String> checkedSubjectKeys = List.of();
 
     public TableWarnings(boolean encryptedVolumes, Optional<AccessControl> access) {
         this.encryptedVolumes = encryptedVolumes;
@@ -77,10 +83,21 @@ public final class TableWarnings {
     }
 
     /// Logs the warnings that are new since the previous call.
-    public synchronized void log(Collection<Table> tables) {
-        Set<String> current = new LinkedHashSet<>();
-        tables.forEach(table -> current.addAll(of(table)));
-        current.stream().filter(warning -> !logged.contains(warning)).forEach(LOG::warn);
-        logged = current;
+    public synchronized void log(ClusterMap map) {
+        List<String> subjectKeys = enforcing.map(TableWarnings::subjectKeys).orElse(List.of());
+        Set<TableName> changed = new TreeSet<>(map.tablesChangedSince(checked));
+        if (!subjectKeys.equals(checkedSubjectKeys)) {
+            map.tables().forEach(table -> changed.add(table.name()));
+        }
+        checked = map;
+        checkedSubjectKeys = subjectKeys;
+        for (TableName name : changed) {
+            List<String> before = Objects.requireNonNullElse(logged.remove(name), List.of());
+            List<String> current = map.table(name).map(this::of).orElse(List.of());
+            current.stream().distinct().filter(each -> !before.contains(each)).forEach(LOG::warn);
+            if (!current.isEmpty()) {
+                logged.put(name, current);
+            }
+        }
     }
 }

@@ -334,8 +334,8 @@ public final class Router implements AutoCloseable {
     private static TableWarnings tableWarnings(Shared shared, RoutingCore core) {
         TableWarnings warnings =
                 new TableWarnings(shared.config.security().encryptedVolumes(), shared.access);
-        var _ = core.cache().watch(map -> warnings.log(map.tables()));
-        warnings.log(core.map().tables());
+        var _ = core.cache().watch(warnings::log);
+        warnings.log(core.map());
         return warnings;
     }
 

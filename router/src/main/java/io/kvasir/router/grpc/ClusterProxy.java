@@ -9,6 +9,7 @@ import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.WatchMapRequest;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.map.ClusterMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,11 +38,11 @@ public final class ClusterProxy implements BindableService {
                 .forwarded(ClusterGrpc.getTransferLeaderMethod(), core)
                 .forwarded(ClusterGrpc.getChangeNodeMethod(), core)
                 .forwarded(ClusterGrpc.getListOperationsMethod(), core)
-                .streaming(ClusterGrpc.getWatchMapMethod(), (_, observer) -> watchMap(observer))
+                .streaming(ClusterGrpc.getWatchMapMethod(), this::watchMap)
                 .build();
     }
 
-    private void watchMap(StreamObserver<MapUpdate> observer) {
+    private void watchMap(WatchMapRequest request, StreamObserver<MapUpdate> observer) {
         if (watches.incrementAndGet() > WATCHES_MAX) {
             watches.decrementAndGet();
             observer.onError(
@@ -53,16 +54,18 @@ public final class ClusterProxy implements BindableService {
                                             + " map streams; use another router")));
             return;
         }
-        new Watch((ServerCallStreamObserver<MapUpdate>) observer).start();
+        new Watch((ServerCallStreamObserver<MapUpdate>) observer, request.getTableDeltas()).start();
     }
 
     /// A map stream that sends the latest full map whenever the client is ready.
     private final class Watch {
         private final ServerCallStreamObserver<MapUpdate> observer;
+        private final boolean tableDeltas;
         private ClusterMap sent = ClusterMap.EMPTY;
         private boolean over;
 
-        Watch(ServerCallStreamObserver<MapUpdate> observer) {
+        Watch(ServerCallStreamObserver<MapUpdate> observer, boolean tableDeltas) {
+            this.tableDeltas = tableDeltas;
             this.observer = observer;
         }
 
@@ -82,8 +85,10 @@ public final class ClusterProxy implements BindableService {
         private synchronized void send() {
             ClusterMap map = core.map();
             if (!over && map.isComplete() && map != sent && observer.isReady()) {
+                MapUpdate update =
+                        tableDeltas && sent.isComplete() ? map.toUpdateAfter(sent) : map.toUpdate();
                 sent = map;
-                observer.onNext(map.toUpdate());
+                observer.onNext(update);
             }
         }
     }

@@ -9,7 +9,6 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.PartitionMap;
-import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
@@ -31,12 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// space.
 public final class ClusterMap {
     public static final ClusterMap EMPTY =
-            new ClusterMap(
-                    0, 0, new LinkedHashMap<>(), null, null, new LinkedHashMap<>(), Set.of());
+            new ClusterMap(0, 0, TableMap.EMPTY, null, null, new LinkedHashMap<>(), Set.of());
 
     private final long cluster;
     private final long version;
-    private final SequencedMap<TableName, Table> tables;
+    private final TableMap tables;
     private final @Nullable PartitionMap partitions;
 
     /// The partitions as the control plane sent them. Unlike `partitions`, in which corrections mix
@@ -49,20 +47,17 @@ public final class ClusterMap {
     /// Built lazily. A race is harmless, because every thread builds the same map.
     private volatile @Nullable Map<PartitionId, Partition> byId;
 
-    /// Built lazily, like `byId`.
-    private volatile @Nullable Map<KeyspaceId, Table> byKeyspace;
-
     private ClusterMap(
             long cluster,
             long version,
-            SequencedMap<TableName, Table> tables,
+            TableMap tables,
             @Nullable PartitionMap partitions,
             @Nullable PartitionMap published,
             SequencedMap<NodeId, Node> nodes,
             Set<NodeId> avoided) {
         this.cluster = cluster;
         this.version = version;
-        this.tables = Collections.unmodifiableSequencedMap(tables);
+        this.tables = tables;
         this.partitions = partitions;
         this.published = published;
         this.nodes = Collections.unmodifiableSequencedMap(nodes);
@@ -84,29 +79,23 @@ public final class ClusterMap {
     }
 
     public Optional<Table> table(TableName name) {
-        return Optional.ofNullable(tables.get(name));
+        return Optional.ofNullable(tables.known().get(name));
     }
 
     /// The table that has this keyspace, or a global index with it.
     public Optional<Table> owner(KeyspaceId keyspace) {
-        Map<KeyspaceId, Table> known = byKeyspace;
-        if (known == null) {
-            known = new HashMap<>();
-            for (Table table : tables.values()) {
-                known.put(table.keyspace(), table);
-                for (Index index : table.indexes()) {
-                    if (index.isGlobal()) {
-                        known.put(index.keyspace(), table);
-                    }
-                }
-            }
-            byKeyspace = known;
-        }
-        return Optional.ofNullable(known.get(keyspace));
+        return Optional.ofNullable(tables.owners().get(keyspace));
     }
 
+    /// In no particular order.
     public Collection<Table> tables() {
-        return tables.values();
+        return tables.known().values();
+    }
+
+    /// The tables that were added, changed or removed since an earlier map of the same cache,
+    /// sorted. The others cost nothing.
+    public List<TableName> tablesChangedSince(ClusterMap earlier) {
+        return tables.known().changedSince(earlier.tables.known()).stream().sorted().toList();
     }
 
     public Optional<Node> node(NodeId id) {
@@ -185,12 +174,6 @@ public final class ClusterMap {
     /// @param earlier a full update drops only the corrections that `earlier` already had
     ClusterMap updated(MapUpdate update, ClusterMap earlier) {
         ClusterMap base = update.getFull() ? EMPTY : this;
-        LinkedHashMap<TableName, Table> newTables = new LinkedHashMap<>(base.tables);
-        update.getRemovedTablesList().forEach(name -> newTables.remove(new TableName(name)));
-        for (var wire : update.getTablesList()) {
-            Table table = ClusterCodec.fromWire(wire);
-            newTables.put(table.name(), table);
-        }
         LinkedHashMap<NodeId, Node> newNodes = new LinkedHashMap<>(base.nodes);
         update.getRemovedNodesList().forEach(id -> newNodes.remove(new NodeId(id)));
         for (var wire : update.getNodesList()) {
@@ -209,7 +192,7 @@ public final class ClusterMap {
         return new ClusterMap(
                 update.getCluster(),
                 update.getVersion(),
-                newTables,
+                tables.updated(update),
                 replacesAll ? newPublished : replaced(partitions, accepted),
                 newPublished,
                 newNodes,
@@ -246,7 +229,7 @@ public final class ClusterMap {
         return new ClusterMap(
                 cluster,
                 version,
-                new LinkedHashMap<>(tables),
+                tables,
                 PartitionMap.of(Tiling.replace(present.partitions(), newer)),
                 published,
                 new LinkedHashMap<>(nodes),
@@ -255,20 +238,22 @@ public final class ClusterMap {
 
     /// This map with a table as the control plane's leader just described it.
     public ClusterMap with(Table table) {
-        LinkedHashMap<TableName, Table> more = new LinkedHashMap<>(tables);
-        more.put(table.name(), table);
         return new ClusterMap(
-                cluster, version, more, partitions, published, new LinkedHashMap<>(nodes), avoided);
+                cluster,
+                version,
+                tables.with(table),
+                partitions,
+                published,
+                new LinkedHashMap<>(nodes),
+                avoided);
     }
 
     /// This map without a table that the control plane's leader reports as deleted.
     public ClusterMap without(TableName table) {
-        LinkedHashMap<TableName, Table> fewer = new LinkedHashMap<>(tables);
-        fewer.remove(table);
         return new ClusterMap(
                 cluster,
                 version,
-                fewer,
+                tables.without(table),
                 partitions,
                 published,
                 new LinkedHashMap<>(nodes),
@@ -289,13 +274,27 @@ public final class ClusterMap {
 
     /// The map as a full update. Corrections are left out: the receiver takes it as published.
     public MapUpdate toUpdate() {
+        return toUpdate(EMPTY).build();
+    }
+
+    /// The map as a full update for a receiver that has the tables of an earlier map.
+    public MapUpdate toUpdateAfter(ClusterMap sent) {
+        return toUpdate(sent).setTableDelta(true).build();
+    }
+
+    private MapUpdate.Builder toUpdate(ClusterMap sent) {
         MapUpdate.Builder update =
                 MapUpdate.newBuilder().setCluster(cluster).setVersion(version).setFull(true);
-        tables.values().forEach(table -> update.addTables(ClusterCodec.toWire(table)));
+        for (TableName name : tablesChangedSince(sent)) {
+            table(name)
+                    .ifPresentOrElse(
+                            table -> update.addTables(ClusterCodec.toWire(table)),
+                            () -> update.addRemovedTables(name.value()));
+        }
         list(published).forEach(partition -> update.addPartitions(ClusterCodec.toWire(partition)));
         nodes.values().forEach(node -> update.addNodes(ClusterCodec.toWire(node)));
         avoided.forEach(node -> update.addAvoidedNodes(node.value()));
-        return update.build();
+        return update;
     }
 
     /// A known partition is newer if its epoch is. An unknown partition is newer if its id is

@@ -68,7 +68,8 @@ public final class MapWatcher implements AutoCloseable {
         Channel channel = controlPlanes.get(at);
         ClientCall<WatchMapRequest, MapUpdate> call =
                 channel.newCall(ClusterGrpc.getWatchMapMethod(), CallOptions.DEFAULT);
-        ClientCalls.asyncServerStreamingCall(call, WatchMapRequest.getDefaultInstance(), next);
+        ClientCalls.asyncServerStreamingCall(
+                call, WatchMapRequest.newBuilder().setTableDeltas(true).build(), next);
     }
 
     /// Whether a stream is open and has delivered an update.
@@ -85,7 +86,7 @@ public final class MapWatcher implements AutoCloseable {
     }
 
     private synchronized void received(Stream from, MapUpdate update) {
-        if (from != stream || closed) {
+        if (from != stream || from.cancelled || closed) {
             return;
         }
         long own = cache.map().cluster();
@@ -140,6 +141,9 @@ public final class MapWatcher implements AutoCloseable {
     private final class Stream implements ClientResponseObserver<WatchMapRequest, MapUpdate> {
         private @Nullable ClientCallStreamObserver<WatchMapRequest> call;
 
+        /// Updates that were already queued build on one that was not applied.
+        private boolean cancelled;
+
         @Override
         public void beforeStart(ClientCallStreamObserver<WatchMapRequest> started) {
             call = started;
@@ -161,6 +165,7 @@ public final class MapWatcher implements AutoCloseable {
         }
 
         void cancel(String why) {
+            cancelled = true;
             if (call != null) {
                 call.cancel(why, null);
             }

@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.routing.events.RoutingEvents;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -78,6 +84,55 @@ class MapCacheTest {
         cache.update(full(6, WHOLE));
 
         assertThat(cache.map().partitions()).containsExactly(WHOLE);
+    }
+
+    @Test
+    void aRefreshWithoutTablesUndoesLateResponsesOfTableCalls() {
+        Table kept = table("kept", 1);
+        Table deleted = table("deleted", 2);
+        cache.update(withTables(7, kept, deleted));
+        cache.update(MapUpdate.newBuilder().setVersion(8).addRemovedTables("deleted").build());
+        cache.learnTable(deleted);
+        cache.forgetTable(kept.name());
+        assertThat(cache.map().owner(deleted.keyspace())).contains(deleted);
+
+        cache.update(full(8, WHOLE).toBuilder().setTableDelta(true).build());
+
+        assertThat(cache.map().tables()).containsExactly(kept);
+        assertThat(cache.map().owner(kept.keyspace())).contains(kept);
+        assertThat(cache.map().owner(deleted.keyspace())).isEmpty();
+    }
+
+    @Test
+    void forwardsOnlyTheTablesThatChanged() {
+        cache.update(withTables(7, table("kept", 1), table("deleted", 2), table("reused", 3)));
+        ClusterMap sent = cache.map();
+        MapCache client = new MapCache(RoutingEvents.NONE);
+        client.update(sent.toUpdate());
+        MapUpdate later = withTables(8, table("kept", 1), table("reused", 4));
+        cache.update(later);
+
+        MapUpdate delta = cache.map().toUpdateAfter(sent);
+        client.update(delta);
+
+        assertThat(delta.getTablesList()).containsExactly(later.getTables(1));
+        assertThat(client.map().toUpdate()).isEqualTo(later);
+    }
+
+    private static Table table(String name, int keyspace) {
+        return new Table(
+                new TableName(name),
+                "id",
+                new KeyspaceId(keyspace),
+                KeySchema.of("pk", KeyType.S),
+                Table.State.ACTIVE,
+                Instant.EPOCH);
+    }
+
+    private static MapUpdate withTables(long version, Table... tables) {
+        return full(version, WHOLE).toBuilder()
+                .addAllTables(Stream.of(tables).map(ClusterCodec::toWire).toList())
+                .build();
     }
 
     private static Partition partition(long id, long epoch, KeyRange range) {
