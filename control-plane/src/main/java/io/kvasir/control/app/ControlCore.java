@@ -12,6 +12,7 @@ import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.ClusterGuard;
 import io.kvasir.control.service.ClusterService;
+import io.kvasir.control.service.HeartbeatBaselines;
 import io.kvasir.control.service.HeartbeatService;
 import io.kvasir.control.service.LastHeartbeats;
 import io.kvasir.control.service.LeaderGate;
@@ -40,6 +41,7 @@ public final class ControlCore {
     final Reconciler reconciler;
     private final TableWaits waits;
     private final Server server;
+    private final HeartbeatBaselines baselines;
 
     /// A member of the control planes' Raft group, and its view of the cluster.
     public record Server(
@@ -55,6 +57,7 @@ public final class ControlCore {
     public ControlCore(
             Server server, PlacementLimits limits, Timers timers, RandomGenerator random) {
         this.server = server;
+        baselines = new HeartbeatBaselines(random);
         commands = new CommandLog(server.log, server.stateMachine::state, timers, server.meters);
         publisher = MapPublisher.start(server.cluster, server.gate, timers, server.meters);
         waits = new TableWaits(server.stateMachine::state, timers);
@@ -111,6 +114,7 @@ public final class ControlCore {
                         hotKeys,
                         tls,
                         heartbeats,
+                        baselines,
                         server.meters));
     }
 

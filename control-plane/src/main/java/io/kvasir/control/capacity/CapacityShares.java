@@ -1,13 +1,13 @@
 package io.kvasir.control.capacity;
 
 import io.kvasir.control.state.ClusterState;
-import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.AutoScaling;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.ThroughputSettings;
 import io.kvasir.proto.ThroughputCodec;
@@ -37,10 +37,10 @@ public final class CapacityShares {
     private final Enforcement enforcement;
     private final Map<Integer, Claims> claims = new HashMap<>();
 
-    /// The names and limits of all keyspaces as of `version`, without rates.
+    /// The names and limits of all keyspaces as of `loaded`, without rates.
     private final Map<Integer, KeyspaceShares> limits = new HashMap<>();
 
-    private long version = -1;
+    private ClusterState loaded = ClusterState.EMPTY;
     private long expiredNanos;
 
     private record Claims(LimitShares reads, LimitShares writes) {
@@ -157,16 +157,17 @@ public final class CapacityShares {
     }
 
     private void load(ClusterState state) {
-        if (state.version() <= version) {
+        if (state.version() <= loaded.version()) {
             return;
         }
-        version = state.version();
-        limits.clear();
-        for (TableEntry entry : state.tables().values()) {
-            if (!entry.isDeleted()) {
-                load(entry.table());
-            }
+        List<TableName> changed = state.catalog().changedSince(loaded.catalog());
+        for (TableName name : changed) {
+            loaded.table(name)
+                    .ifPresent(old ->
+                            old.keyspaces().forEach(each -> limits.remove(each.id().value())));
         }
+        changed.forEach(name -> state.presentTable(name).ifPresent(entry -> load(entry.table())));
+        loaded = state;
     }
 
     private void load(Table table) {

@@ -6,8 +6,9 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.LeaderGate;
-import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.SlowRequest;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.runtime.json.Json;
@@ -88,12 +89,18 @@ public final class Documents {
                 .orElseGet(() -> ApiResponse.failed(404, "there is no node '" + name + "'"));
     }
 
+    private static Optional<TableName> tableName(String name) {
+        try {
+            return Optional.of(new TableName(name));
+        } catch (InvalidArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
     private ApiResponse table(String name) {
         ClusterSnapshot snapshot = cluster.snapshot();
-        return snapshot.state().tables().values().stream()
-                .map(TableEntry::table)
-                .filter(table -> table.name().value().equals(name))
-                .findFirst()
+        return tableName(name)
+                .flatMap(snapshot.state()::table)
                 .map(table -> new ApiResponse(200, tables(snapshot).of(table).bytes()))
                 .orElseGet(() -> ApiResponse.failed(404, "there is no table '" + name + "'"));
     }

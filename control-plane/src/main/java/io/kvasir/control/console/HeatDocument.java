@@ -1,5 +1,6 @@
 package io.kvasir.control.console;
 
+import io.kvasir.control.state.Catalog;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
@@ -23,7 +24,7 @@ record HeatDocument(ClusterState state, List<HeatColumn> columns) {
     }
 
     private List<Json> rows(List<HeatColumn.Row> rows) {
-        TablesByKey tables = new TablesByKey(state);
+        Catalog tables = state.catalog();
         List<Json> json = new ArrayList<>();
         for (int i = 0; i < rows.size(); i++) {
             HeatColumn.Row row = rows.get(i);
@@ -36,7 +37,7 @@ record HeatDocument(ClusterState state, List<HeatColumn> columns) {
                             .put("partitions", row.partitions())
                             .put("start", GlobalKey.shown(range.start()))
                             .put("end", range.end() == null ? "" : GlobalKey.shown(range.end()))
-                            .put("tables", tables.in(range, TABLES_NAMED_MAX)));
+                            .put("tables", tables.namesIn(range, TABLES_NAMED_MAX)));
         }
         return json;
     }

@@ -7,6 +7,7 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.placement.reason.PlanExplainer;
+import io.kvasir.control.state.Catalog;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.GlobalKey;
@@ -39,7 +40,7 @@ record PartitionsDocument(
     private record PartitionRow(PartitionEntry entry, ReplicaLoad load, long bytes) {}
 
     Json json() {
-        TablesByKey tables = new TablesByKey(snapshot.state());
+        Catalog tables = snapshot.state().catalog();
         return Json.object()
                 .put("count", snapshot.state().partitions().size())
                 .put("partitions", Json.array(chosen(), each -> json(each, tables)));
@@ -83,7 +84,7 @@ record PartitionsDocument(
                 leader.map(ReplicaReport::storedBytes).orElse(0L));
     }
 
-    private Json json(PartitionRow each, TablesByKey tables) {
+    private Json json(PartitionRow each, Catalog tables) {
         PartitionEntry entry = each.entry();
         KeyRange range = entry.range();
         Optional<NodeId> leader = snapshot.group(entry.id()).map(GroupReport::leader);
@@ -96,7 +97,7 @@ record PartitionsDocument(
                 .put("epoch", entry.epoch().value())
                 .put("start", GlobalKey.shown(range.start()))
                 .put("end", range.end() == null ? "" : GlobalKey.shown(range.end()))
-                .put("tables", tables.in(range, TABLES_NAMED_MAX))
+                .put("tables", tables.namesIn(range, TABLES_NAMED_MAX))
                 .put("storedBytes", each.bytes())
                 .put("readUnits", each.load().readUnits())
                 .put("writeUnits", each.load().writeUnits())

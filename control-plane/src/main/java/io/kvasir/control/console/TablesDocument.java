@@ -4,13 +4,12 @@ import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.ConsumedUnits;
+import io.kvasir.control.state.Catalog;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
-import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.ChangeStream;
-import io.kvasir.model.table.Index;
 import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSize;
@@ -24,7 +23,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /// The tables document: size and throughput of each table and global index. `readUnits` and
 /// `writeUnits` are its own; `own` and `shared` sum the partitions that it has alone or with
@@ -44,23 +42,8 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
         }
     }
 
-    /// A table or one of its global indexes.
-    private record Named(Table table, Optional<Index> index) {
-        String name() {
-            return index.map(found -> TablesByKey.name(table, found)).orElse(table.name().value());
-        }
-
-        String state() {
-            return index.map(found -> found.state().name()).orElse(table.state().name());
-        }
-
-        KeyspaceId keyspace() {
-            return index.map(Index::keyspace).orElse(table.keyspace());
-        }
-    }
-
     private record TableRow(
-            Named named,
+            Catalog.Keyspace named,
             int partitions,
             int ownPartitions,
             Sum own,
@@ -68,11 +51,10 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
             Optional<TableSize> size) {}
 
     JsonObject json() {
-        TablesByKey byKey = new TablesByKey(snapshot.state());
         List<TableRow> tables = new ArrayList<>();
         for (TableEntry entry : snapshot.state().tables().values()) {
             if (!entry.table().name().equals(SystemTableNames.JOBS)) {
-                tables.addAll(shown(entry.table(), byKey));
+                tables.addAll(shown(entry));
             }
         }
 
@@ -88,7 +70,8 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
     }
 
     /// The document of one table: its definition, and the figures of itself and its global indexes.
-    Json of(Table table) {
+    Json of(TableEntry entry) {
+        Table table = entry.table();
         Table sized =
                 table.with(
                         table.indexes().stream()
@@ -98,30 +81,28 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
                                 .toList());
         String definition =
                 ProtoJson.print(ClusterCodec.toWire(sized).toBuilder().clearManaged().build());
-        List<TableRow> figures = shown(table, new TablesByKey(snapshot.state()));
+        List<TableRow> figures = shown(entry);
         return Json.object()
                 .put("table", Json.raw(definition))
                 .put("restored", table.managed().restoreSummary().isPresent())
                 .put("figures", Json.array(figures, this::json));
     }
 
-    private List<TableRow> shown(Table table, TablesByKey byKey) {
-        return Stream.concat(
-                        Stream.of(Optional.<Index>empty()),
-                        table.indexes().stream().filter(Index::isGlobal).map(Optional::of))
-                .map(index -> shown(new Named(table, index), byKey))
-                .toList();
+    private List<TableRow> shown(TableEntry entry) {
+        return entry.keyspaces().stream().map(this::row).toList();
     }
 
     /// A partition counts as the table's own if it holds no other table.
-    private TableRow shown(Named named, TablesByKey byKey) {
-        KeyRange range = GlobalKey.keyspaceRange(named.keyspace());
+    private TableRow row(Catalog.Keyspace named) {
+        KeyRange range = GlobalKey.keyspaceRange(named.id());
         Sum own = Sum.NONE;
         Sum shared = Sum.NONE;
         int owned = 0;
         List<PartitionEntry> partitions = snapshot.state().overlapping(range);
         for (PartitionEntry entry : partitions) {
-            boolean alone = range.contains(entry.range()) || byKey.in(entry.range(), 2).size() == 1;
+            boolean alone =
+                    range.contains(entry.range())
+                            || snapshot.state().catalog().namesIn(entry.range(), 2).size() == 1;
             owned += alone ? 1 : 0;
             Optional<ReplicaReport> leader = snapshot.leaderReport(entry.id());
             if (leader.isPresent() && alone) {
@@ -131,18 +112,20 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
             }
         }
         return new TableRow(
-                named, partitions.size(), owned, own, shared, snapshot.size(named.keyspace()));
+                named, partitions.size(), owned, own, shared, snapshot.size(named.id()));
     }
 
     private Json json(TableRow each) {
-        Named named = each.named();
-        Table table = named.table();
+        Catalog.Keyspace named = each.named();
+        Table table = named.owner().table();
+        String state =
+                named.index().map(index -> index.state().name()).orElse(table.state().name());
         JsonObject json =
                 Json.object()
                         .put("name", named.name())
-                        .put("state", named.state().toLowerCase(Locale.ROOT));
+                        .put("state", state.toLowerCase(Locale.ROOT));
         if (named.index().isPresent()) {
-            snapshot.indexLagMs(table.keyspace(), named.keyspace())
+            snapshot.indexLagMs(table.keyspace(), named.id())
                     .ifPresent(lag -> json.put("lagMs", lag));
         } else {
             Optional<String> ttlAttribute =
@@ -152,7 +135,7 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
                     .putIfPresent("stream", stream.map(ChangeStream::view));
         }
         ConsumedUnits.Rates rates =
-                consumed.getOrDefault(named.keyspace().value(), ConsumedUnits.Rates.NONE);
+                consumed.getOrDefault(named.id().value(), ConsumedUnits.Rates.NONE);
         return json.put("partitions", each.partitions())
                 .put("ownPartitions", each.ownPartitions())
                 .putIfPresent("items", each.size().map(TableSize::items))

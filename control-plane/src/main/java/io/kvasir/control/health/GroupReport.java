@@ -2,7 +2,6 @@ package io.kvasir.control.health;
 
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyRange;
-import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.ReplicaId;
 import java.util.List;
@@ -14,22 +13,18 @@ public record GroupReport(
         long term,
         List<ReplicaId> members,
         List<ReplicaId> caughtUp,
-        List<KeyspaceId> droppedKeyspaces,
         Epoch epoch,
         KeyRange range,
-        Optional<Seal> seal,
-        List<RulesReport> rules) {
+        Optional<Seal> seal) {
     static GroupReport of(NodeId node, ReplicaReport replica) {
         return new GroupReport(
                 node,
                 replica.term(),
                 replica.members(),
                 replica.caughtUp(),
-                replica.droppedKeyspaces(),
                 replica.epoch(),
                 replica.range(),
-                replica.seal(),
-                replica.rules());
+                replica.seal());
     }
 
     /// Whether the leader has committed in its term. Until then it reports no members.

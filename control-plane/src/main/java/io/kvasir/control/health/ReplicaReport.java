@@ -1,7 +1,6 @@
 package io.kvasir.control.health;
 
 import io.kvasir.model.key.KeyRange;
-import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
@@ -15,13 +14,11 @@ import java.util.Optional;
 ///
 /// @param members leader only: the group's committed configuration
 /// @param caughtUp leader only: the followers close to the commit index
-/// @param droppedKeyspaces keyspaces whose items are gone from the applied state
 /// @param range the key range held under this epoch
 /// @param seal the merge that the replica is sealed for
-/// @param rules leader only: for all tables that have rules
 /// @param changeBytes size of the change log, in addition to `storedBytes`
 /// @param openShards leader only: the most open shards of any stream in the partition
-/// @param sizes leader only, if the partition counts items: table sizes by keyspace
+/// @param counted leader only: the partition counts items
 public record ReplicaReport(
         PartitionId partition,
         Epoch epoch,
@@ -32,21 +29,23 @@ public record ReplicaReport(
         long storedBytes,
         List<ReplicaId> members,
         List<ReplicaId> caughtUp,
-        List<KeyspaceId> droppedKeyspaces,
         KeyRange range,
         ReplicaLoad load,
         Optional<Seal> seal,
-        List<RulesReport> rules,
-        Optional<Map<Integer, TableSize>> sizes,
+        ReportedTables tables,
+        boolean counted,
         long changeBytes,
         int openShards) {
     private static final long UNAPPLIED_MAX = 256;
 
     public ReplicaReport {
-        rules = List.copyOf(rules);
         members = List.copyOf(members);
         caughtUp = List.copyOf(caughtUp);
-        droppedKeyspaces = List.copyOf(droppedKeyspaces);
+    }
+
+    /// The table sizes by keyspace, if it reports them.
+    public Optional<Map<Integer, TableSize>> sizes() {
+        return counted ? Optional.of(tables.sizes()) : Optional.empty();
     }
 
     /// The disk space that the replica uses, and that a new replica would need.

@@ -9,6 +9,7 @@ import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.SplitEntry;
 import io.kvasir.control.state.TableEntry;
+import io.kvasir.control.state.TableTrait;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
@@ -41,7 +42,7 @@ public final class ClusterOperations {
                 .values()
                 .forEach(merge -> operations.found.add(of(snapshot, merge)));
         snapshot.state().partitions().values().forEach(operations::partition);
-        for (TableEntry entry : snapshot.state().tables().values()) {
+        for (TableEntry entry : snapshot.state().catalog().having(TableTrait.INDEXING)) {
             operations.found.addAll(BackfillProgress.operations(snapshot, entry.table(), now));
         }
         return operations.found;

@@ -6,6 +6,7 @@ import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.Seal;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.SplitEntry;
 import io.kvasir.control.state.TableEntry;
@@ -17,12 +18,14 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// A node's instructions for one partition: to hold a replica and, if it leads, how to change the
@@ -74,11 +77,16 @@ public record Assignment(
                         .ifPresent(entry -> entries.put(entry.id(), entry));
             }
         }
-        List<KeyspaceId> dropping =
-                snapshot.state().droppingTables().stream()
-                        .flatMap(table -> table.dropped().stream())
-                        .toList();
-        List<TableEntry> changing = snapshot.state().changingTables();
+        ClusterState state = snapshot.state();
+        Map<PartitionId, List<KeyspaceId>> dropping =
+                byPartition(
+                        state,
+                        state.droppingTables().stream()
+                                .flatMap(table -> table.dropped().stream())
+                                .toList(),
+                        keyspace -> keyspace);
+        Map<PartitionId, List<TableEntry>> changing =
+                byPartition(state, state.changingTables(), each -> each.table().keyspace());
         List<Assignment> assignments = new ArrayList<>();
         for (PartitionEntry entry : entries.values()) {
             assignments.add(
@@ -86,11 +94,11 @@ public record Assignment(
                             entry,
                             snapshot.group(entry.id()).map(GroupReport::leader),
                             members(snapshot, entry),
-                            dropping.stream().filter(each -> isIn(each, entry)).toList(),
-                            (entry.isReplacing() ? withRules(snapshot) : changing)
-                                    .stream()
-                                            .filter(each -> isIn(each.table().keyspace(), entry))
-                                            .toList(),
+                            dropping.getOrDefault(entry.id(), List.of()),
+                            // A replacement may start from a replica that has missed any rules.
+                            entry.isReplacing()
+                                    ? state.catalog().withRulesIn(entry.range())
+                                    : changing.getOrDefault(entry.id(), List.of()),
                             snapshot.state().split(entry.id()),
                             snapshot.state()
                                     .merge(entry.id())
@@ -187,14 +195,15 @@ public record Assignment(
                         .noneMatch(member -> member.node().equals(self.node()));
     }
 
-    private static boolean isIn(KeyspaceId keyspace, PartitionEntry entry) {
-        return GlobalKey.keyspaceRange(keyspace).overlaps(entry.range());
-    }
-
-    /// A replacement may start from a replica that has missed any of these rules.
-    private static List<TableEntry> withRules(ClusterSnapshot snapshot) {
-        return snapshot.state().tables().values().stream()
-                .filter(table -> table.rulesVersion() > 0)
-                .toList();
+    private static <T> Map<PartitionId, List<T>> byPartition(
+            ClusterState state, List<T> all, Function<T, KeyspaceId> keyspace) {
+        Map<PartitionId, List<T>> grouped = new HashMap<>();
+        for (T each : all) {
+            for (PartitionEntry entry :
+                    state.overlapping(GlobalKey.keyspaceRange(keyspace.apply(each)))) {
+                grouped.computeIfAbsent(entry.id(), _ -> new ArrayList<>()).add(each);
+            }
+        }
+        return grouped;
     }
 }

@@ -2,6 +2,7 @@ package io.kvasir.control.reconcile;
 
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.RulesReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.Command;
@@ -23,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The commands that record work which the reports show as finished, such as formed groups, splits,
@@ -46,26 +47,28 @@ final class Confirmations {
                 .forEach(commands::add);
         for (TableEntry entry : snapshot.state().changingTables()) {
             Table table = entry.table();
-            if (allReport(snapshot, table.keyspace(), (_, group) -> isSettled(group, entry))) {
+            if (allReport(
+                    snapshot,
+                    table.keyspace(),
+                    leader ->
+                            currentRules(leader, entry).filter(RulesReport::settled).isPresent())) {
                 commands.add(
                         new Command.SettleRules(table.name(), table.id(), entry.rulesVersion()));
             } else if (awaitsRules(table)
                     && allReport(
-                            snapshot, table.keyspace(), (_, group) -> hasRules(group, entry))) {
+                            snapshot,
+                            table.keyspace(),
+                            leader -> currentRules(leader, entry).isPresent())) {
                 commands.add(
                         new Command.SettleStreams(table.name(), table.id(), entry.rulesVersion()));
             }
         }
-        for (TableEntry entry : snapshot.state().tablesWithRetention()) {
+        for (TableEntry entry : snapshot.state().catalog().expiredAt(now)) {
             Table table = entry.table();
-            if (entry.isDeleted()) {
-                if (table.managed().retainedUntil().filter(now::isAfter).isPresent()) {
-                    commands.add(release(table, now));
-                }
-            } else if (table.streams().stream()
-                    .anyMatch(stream -> stream.goneAt().filter(now::isAfter).isPresent())) {
-                commands.add(new Command.ForgetStreams(table.name(), table.id(), now));
-            }
+            commands.add(
+                    entry.isDeleted()
+                            ? release(table, now)
+                            : new Command.ForgetStreams(table.name(), table.id(), now));
         }
         return commands;
     }
@@ -96,17 +99,10 @@ final class Confirmations {
                 : Stream.of(new Command.FinishDrop(table.name(), table.id()));
     }
 
-    private static boolean isSettled(GroupReport group, TableEntry entry) {
-        return group.rules().stream().anyMatch(rules -> isOf(rules, entry) && rules.settled());
-    }
-
-    private static boolean hasRules(GroupReport group, TableEntry entry) {
-        return group.rules().stream().anyMatch(rules -> isOf(rules, entry));
-    }
-
-    private static boolean isOf(RulesReport rules, TableEntry entry) {
-        return rules.keyspace().equals(entry.table().keyspace())
-                && rules.version() >= entry.rulesVersion();
+    private static Optional<RulesReport> currentRules(ReplicaReport leader, TableEntry entry) {
+        return leader.tables()
+                .rules(entry.table().keyspace())
+                .filter(rules -> rules.version() >= entry.rulesVersion());
     }
 
     private static List<Command> formedGroups(ClusterSnapshot snapshot) {
@@ -181,15 +177,13 @@ final class Confirmations {
     /// partition that has just split or merged does not count, because its report covers a
     /// different range than the map shows. False before the first partitions exist.
     static boolean allReport(
-            ClusterSnapshot snapshot,
-            KeyspaceId keyspace,
-            BiPredicate<PartitionId, GroupReport> wanted) {
+            ClusterSnapshot snapshot, KeyspaceId keyspace, Predicate<ReplicaReport> wanted) {
         for (PartitionEntry entry :
                 snapshot.state().overlapping(GlobalKey.keyspaceRange(keyspace))) {
-            Optional<GroupReport> group = snapshot.group(entry.id());
-            if (group.isEmpty()
-                    || !group.get().range().equals(entry.range())
-                    || !wanted.test(entry.id(), group.get())) {
+            if (snapshot.leaderReport(entry.id())
+                    .filter(leader -> leader.range().equals(entry.range()))
+                    .filter(wanted)
+                    .isEmpty()) {
                 return false;
             }
         }
@@ -200,12 +194,15 @@ final class Confirmations {
         return allReport(
                 snapshot,
                 keyspace,
-                (partition, group) ->
-                        group.droppedKeyspaces().contains(keyspace)
-                                && group.members().stream()
+                leader ->
+                        leader.tables().isDropped(keyspace)
+                                && leader.members().stream()
                                         .noneMatch(member ->
                                                 mayStillRead(
-                                                        snapshot, partition, member, keyspace)));
+                                                        snapshot,
+                                                        leader.partition(),
+                                                        member,
+                                                        keyspace)));
     }
 
     /// Whether an eventually consistent read on a lagging follower could still find the table's
@@ -221,7 +218,7 @@ final class Confirmations {
                         .map(report -> report.byPartition().get(partition))
                         .map(replica ->
                                 replica.role() != ReplicaStatus.Role.STOPPED
-                                        && !replica.droppedKeyspaces().contains(keyspace))
+                                        && !replica.tables().isDropped(keyspace))
                         .orElse(snapshot.health(member.node()) == NodeHealth.UNKNOWN);
     }
 }

@@ -1,38 +1,46 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.RulesReport;
+import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command.RepairRules;
+import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.cluster.Level;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
-import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.table.TableName;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 
 /// The search for tables whose rules are recorded as settled, although no partition has them. Up to
 /// release 0.3.0, a table that was created before the first partitions ended in this state, with
-/// indexes, a stream and TTL that did nothing. Pure.
+/// indexes, a stream and TTL that did nothing.
+///
+/// A table is examined from when it changes, or gets a new partition, until a partition reports its
+/// rules. Not thread-safe.
 final class LostRules {
-    private final ClusterSnapshot snapshot;
-    private final Map<PartitionId, Set<KeyspaceId>> ruled = new HashMap<>();
+    private final Set<TableName> suspects = new TreeSet<>();
+    private ClusterState checked = ClusterState.EMPTY;
 
-    private LostRules(ClusterSnapshot snapshot) {
-        this.snapshot = snapshot;
-    }
-
-    static List<RepairRules> repairs(ClusterSnapshot snapshot, Instant now) {
-        if (!snapshot.state().level().has(Level.RULES_REPAIR) || Safeguard.RULES_DELIVERY.isOff()) {
+    List<RepairRules> repairs(ClusterSnapshot snapshot, Instant now) {
+        ClusterState state = snapshot.state();
+        if (!state.level().has(Level.RULES_REPAIR) || Safeguard.RULES_DELIVERY.isOff()) {
             return List.of();
         }
-        return snapshot.state().tables().values().stream()
-                .filter(new LostRules(snapshot)::areLost)
+        addSuspects(state);
+        suspects.removeIf(name ->
+                state.presentTable(name).filter(entry -> mayBeLost(snapshot, entry)).isEmpty());
+        return suspects.stream()
+                .flatMap(name -> state.table(name).stream())
+                .filter(entry ->
+                        Confirmations.allReport(
+                                snapshot,
+                                entry.table().keyspace(),
+                                leader -> isCurrent(snapshot, leader)))
                 .map(entry ->
                         new RepairRules(
                                 entry.table().name(),
@@ -42,29 +50,42 @@ final class LostRules {
                 .toList();
     }
 
-    private boolean areLost(TableEntry entry) {
-        KeyspaceId table = entry.table().keyspace();
-        return !entry.isDeleted()
-                && entry.rulesVersion() > 0
-                && entry.rulesSettled() == entry.rulesVersion()
-                && Confirmations.allReport(snapshot, table, (id, group) -> lacks(id, group, table));
+    private void addSuspects(ClusterState state) {
+        if (state.version() == checked.version()) {
+            return;
+        }
+        suspects.addAll(state.catalog().changedSince(checked.catalog()));
+        for (PartitionEntry partition : state.partitions().values()) {
+            if (checked.partition(partition.id()).isEmpty()) {
+                state.catalog()
+                        .withRulesIn(partition.range())
+                        .forEach(entry -> suspects.add(entry.table().name()));
+            }
+        }
+        checked = state;
     }
 
-    private boolean lacks(PartitionId partition, GroupReport group, KeyspaceId table) {
-        Stream<KeyspaceId> tables = group.rules().stream().map(RulesReport::keyspace);
-        return !ruled.computeIfAbsent(partition, _ -> Set.copyOf(tables.toList())).contains(table)
-                && isCurrent(partition, group);
+    private static boolean mayBeLost(ClusterSnapshot snapshot, TableEntry entry) {
+        KeyspaceId table = entry.table().keyspace();
+        return entry.rulesVersion() > 0
+                && entry.rulesSettled() == entry.rulesVersion()
+                && snapshot.state().overlapping(GlobalKey.keyspaceRange(table)).stream()
+                        .flatMap(partition -> snapshot.leaderReport(partition.id()).stream())
+                        .allMatch(leader -> leader.tables().rules(table).isEmpty());
     }
 
     /// Whether a majority reports the leader's term. A deposed leader may lack recent rules, and a
     /// leader that is not ready reports neither members nor rules.
-    private boolean isCurrent(PartitionId partition, GroupReport group) {
+    private static boolean isCurrent(ClusterSnapshot snapshot, ReplicaReport leader) {
         long agreeing =
-                group.members().stream()
+                leader.members().stream()
                         .flatMap(each ->
-                                snapshot.observed().replica(each.node(), partition).stream())
-                        .filter(replica -> replica.term() == group.term())
+                                snapshot
+                                        .observed()
+                                        .replica(each.node(), leader.partition())
+                                        .stream())
+                        .filter(replica -> replica.term() == leader.term())
                         .count();
-        return 2 * agreeing > group.members().size();
+        return 2 * agreeing > leader.members().size();
     }
 }

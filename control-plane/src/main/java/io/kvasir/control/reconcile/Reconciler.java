@@ -45,6 +45,7 @@ public final class Reconciler implements AutoCloseable {
     private final CommandLog commands;
     private final InstantSource clock;
     private final Timers timers;
+    private final LostRules lostRules = new LostRules();
     private final Runnable stop;
     private volatile Plan lastPlan = Plan.EMPTY;
     private volatile OperationHistory operations = OperationHistory.EMPTY;
@@ -160,7 +161,7 @@ public final class Reconciler implements AutoCloseable {
             LOG.info("Confirmed by heartbeats: {}", command);
             results.add(commands.submit(command));
         }
-        for (Command.RepairRules repair : LostRules.repairs(snapshot, clock.instant())) {
+        for (Command.RepairRules repair : lostRules.repairs(snapshot, clock.instant())) {
             LOG.warn(
                     "No partition has the rules of table {}. Its indexes are rebuilt; its stream and"
                             + " change log lack all changes so far",

@@ -73,7 +73,7 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
     private void watch(WatchMapRequest request, StreamObserver<EncodedUpdate> updates) {
         try {
             gate.requireLeading();
-            publisher.add((ServerCallStreamObserver<EncodedUpdate>) updates);
+            publisher.add(request, (ServerCallStreamObserver<EncodedUpdate>) updates);
         } catch (RuntimeException rejection) {
             updates.onError(Calls.status(rejection));
         }

@@ -34,6 +34,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
     private final HotKeys hotKeys;
     private final TlsReports tls;
     private final LastHeartbeats last;
+    private final HeartbeatBaselines baselines;
     private final Counter heartbeats;
 
     /// @param underReplicated the count from the last plan
@@ -46,6 +47,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
             HotKeys hotKeys,
             TlsReports tls,
             LastHeartbeats last,
+            HeartbeatBaselines baselines,
             MeterRegistry meters) {
         this.cluster = cluster;
         this.commands = commands;
@@ -55,6 +57,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
         this.hotKeys = hotKeys;
         this.tls = tls;
         this.last = last;
+        this.baselines = baselines;
         this.heartbeats =
                 Counter.builder("kvasir.control.heartbeats")
                         .description("Heartbeats handled by this control plane as leader")
@@ -63,46 +66,43 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
 
     @Override
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> reply) {
-        Calls.respond(
-                reply,
-                () -> {
-                    gate.requireLeading();
-                    NodeReport report = NodeReports.fromWire(request, cluster.nowNanos());
-                    admit(request, report);
-                    cluster.recordReport(report);
-                    hotKeys.record(request.getHotKeysList(), report.atNanos());
-                    cluster.consumed()
-                            .record(report.node().id(), request.getUsesList(), report.atNanos());
-                    heartbeats.increment();
-                    ClusterSnapshot snapshot = cluster.snapshot();
-                    if (snapshot.state().isRecovering()) {
-                        throw ClusterGuard.recovering();
-                    }
-                    tls.recordNode(
-                            report.node().id(),
-                            request.getTls(),
-                            snapshot.state().nodes().keySet());
-                    return NodeReports.toWire(
-                                    snapshot,
-                                    report,
-                                    Assignment.of(snapshot, report),
-                                    underReplicated.getAsInt())
-                            .toBuilder()
-                            .setCluster(clusterToJoin(snapshot.state(), request))
-                            .putAllScrubs(
-                                    cluster.scrubs()
-                                            .exchange(
-                                                    snapshot,
-                                                    report.node().id(),
-                                                    request.getScrubsMap()))
-                            .addAllShares(
-                                    shares.allocate(
-                                            snapshot.state(),
-                                            report.node().id(),
-                                            request.getUsesList(),
-                                            report.atNanos()))
-                            .build();
-                });
+        Calls.respond(reply, () -> respond(request));
+    }
+
+    HeartbeatResponse respond(HeartbeatRequest request) throws InterruptedException {
+        gate.requireLeading();
+        NodeReport report = baselines.decode(request, cluster.nowNanos()).orElse(null);
+        if (report == null) {
+            return HeartbeatResponse.newBuilder().setBaselineUnknown(true).build();
+        }
+        admit(request, report);
+        cluster.recordReport(report);
+        hotKeys.record(request.getHotKeysList(), report.atNanos());
+        cluster.consumed().record(report.node().id(), request.getUsesList(), report.atNanos());
+        heartbeats.increment();
+        ClusterSnapshot snapshot = cluster.snapshot();
+        if (snapshot.state().isRecovering()) {
+            throw ClusterGuard.recovering();
+        }
+        tls.recordNode(report.node().id(), request.getTls(), snapshot.state().nodes().keySet());
+        return NodeReports.toWire(
+                        snapshot,
+                        report,
+                        Assignment.of(snapshot, report),
+                        underReplicated.getAsInt())
+                .toBuilder()
+                .setCluster(clusterToJoin(snapshot.state(), request))
+                .putAllScrubs(
+                        cluster.scrubs()
+                                .exchange(snapshot, report.node().id(), request.getScrubsMap()))
+                .addAllShares(
+                        shares.allocate(
+                                snapshot.state(),
+                                report.node().id(),
+                                request.getUsesList(),
+                                report.atNanos()))
+                .setBaseline(baselines.acknowledge(request, report, snapshot.state()))
+                .build();
     }
 
     private void admit(HeartbeatRequest request, NodeReport report) throws InterruptedException {

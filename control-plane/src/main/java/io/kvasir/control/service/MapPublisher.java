@@ -6,6 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.WatchMapRequest;
 import io.kvasir.runtime.time.Signal;
 import io.kvasir.runtime.time.Timers;
 import io.micrometer.core.instrument.Counter;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,12 +55,22 @@ public final class MapPublisher implements AutoCloseable {
         final ServerCallStreamObserver<EncodedUpdate> stream;
         final String voters;
         final long number;
+        final boolean tableDeltas;
         @Nullable MapView sent;
 
-        Watcher(ServerCallStreamObserver<EncodedUpdate> stream, String voters, long number) {
+        Watcher(
+                ServerCallStreamObserver<EncodedUpdate> stream,
+                String voters,
+                long number,
+                boolean tableDeltas) {
+            this.tableDeltas = tableDeltas;
             this.number = number;
             this.voters = voters;
             this.stream = stream;
+        }
+
+        boolean needsTables(MapView now) {
+            return !tableDeltas || sent == null || sent.state().version() != now.state().version();
         }
 
         boolean isReady() {
@@ -93,6 +105,7 @@ public final class MapPublisher implements AutoCloseable {
     private final Counter bytes;
     private Runnable stop = () -> {};
     private @Nullable FullMap whole;
+    private @Nullable FullMap refresh;
     private @Nullable MapView view;
 
     MapPublisher(LiveCluster cluster, LeaderGate gate, Timers timers, MeterRegistry meters) {
@@ -135,7 +148,7 @@ public final class MapPublisher implements AutoCloseable {
         woken.raise();
     }
 
-    void add(ServerCallStreamObserver<EncodedUpdate> stream) {
+    void add(WatchMapRequest request, ServerCallStreamObserver<EncodedUpdate> stream) {
         if (watchers.size() >= WATCHERS_MAX) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription(
@@ -144,7 +157,12 @@ public final class MapPublisher implements AutoCloseable {
                                     + " partition map watchers already, which is the limit")
                     .asRuntimeException();
         }
-        Watcher watcher = new Watcher(stream, gate.voterAddresses(), arrivals.incrementAndGet());
+        Watcher watcher =
+                new Watcher(
+                        stream,
+                        gate.voterAddresses(),
+                        arrivals.incrementAndGet(),
+                        request.getTableDeltas());
         stream.setOnReadyHandler(this::wake);
         stream.setOnCancelHandler(() -> {
             watchers.remove(watcher);
@@ -251,7 +269,14 @@ public final class MapPublisher implements AutoCloseable {
         Optional<Watcher> next = turns.next(nowNanos, Watcher::isReady);
         while (next.isPresent()) {
             Watcher watcher = next.get();
-            FullMap given = whole(now, nowNanos);
+            FullMap given;
+            if (watcher.needsTables(now)) {
+                whole = renewed(whole, now, nowNanos, now::full);
+                given = whole;
+            } else {
+                refresh = renewed(refresh, now, nowNanos, now::refresh);
+                given = refresh;
+            }
             watcher.sent = given.view();
             turns.sent(watcher, nowNanos, given.update().bytes());
             send(watcher, given.update());
@@ -261,14 +286,11 @@ public final class MapPublisher implements AutoCloseable {
     }
 
     /// Never returns an older version than `now`, which a watcher may already have.
-    private FullMap whole(MapView now, long nowNanos) {
-        FullMap last = whole;
-        if (last != null && last.serves(now, nowNanos)) {
-            return last;
-        }
-        FullMap made = new FullMap(now, encoded(now.full()), nowNanos);
-        whole = made;
-        return made;
+    private FullMap renewed(
+            @Nullable FullMap last, MapView now, long nowNanos, Supplier<MapUpdate> update) {
+        return last != null && last.serves(now, nowNanos)
+                ? last
+                : new FullMap(now, encoded(update.get()), nowNanos);
     }
 
     private EncodedUpdate encoded(MapUpdate update) {

@@ -25,17 +25,27 @@ public record MapView(ClusterState state, Observed observed) {
     }
 
     MapUpdate full() {
-        MapUpdate.Builder update = update().setFull(true);
+        MapUpdate.Builder update = withoutTables();
         for (TableEntry entry : state.tables().values()) {
             update.addTables(ClusterCodec.toWire(entry.table()));
         }
+        return update.build();
+    }
+
+    /// The full map for a watcher that has the tables of this version.
+    MapUpdate refresh() {
+        return withoutTables().setTableDelta(true).build();
+    }
+
+    private MapUpdate.Builder withoutTables() {
+        MapUpdate.Builder update = update().setFull(true);
         for (PartitionEntry entry : state.partitions().values()) {
             update.addPartitions(ClusterCodec.toWire(entry.toPartition(leader(entry))));
         }
         for (Node node : state.nodes().values()) {
             update.addNodes(ClusterCodec.toWire(node));
         }
-        return update.build();
+        return update;
     }
 
     private MapUpdate.Builder update() {
@@ -82,15 +92,11 @@ public record MapView(ClusterState state, Observed observed) {
     }
 
     private void addTables(MapView before, MapUpdate.Builder update) {
-        for (TableEntry entry : state.tables().values()) {
-            if (!entry.equals(before.state.tables().get(entry.table().name()))) {
-                update.addTables(ClusterCodec.toWire(entry.table()));
-            }
-        }
-        for (TableName name : before.state.tables().keySet()) {
-            if (state.table(name).isEmpty()) {
-                update.addRemovedTables(name.value());
-            }
+        for (TableName name : state.catalog().changedSince(before.state.catalog())) {
+            state.table(name)
+                    .ifPresentOrElse(
+                            entry -> update.addTables(ClusterCodec.toWire(entry.table())),
+                            () -> update.addRemovedTables(name.value()));
         }
     }
 

@@ -5,6 +5,7 @@ import io.kvasir.control.health.NodeDelays;
 import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.health.ReportedTables;
 import io.kvasir.control.health.RulesReport;
 import io.kvasir.control.health.Seal;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
@@ -29,7 +30,7 @@ import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.internal.v1.IndexLag;
 import io.kvasir.proto.internal.v1.LocalIndexSize;
 import io.kvasir.proto.internal.v1.TableCount;
-import io.kvasir.proto.internal.v1.TableCounts;
+import io.kvasir.proto.internal.v1.TableRulesReport;
 import io.kvasir.replication.ReplicaStatus;
 import java.time.Duration;
 import java.util.HashMap;
@@ -46,12 +47,18 @@ import java.util.stream.Collectors;
 final class NodeReports {
     private NodeReports() {}
 
-    static NodeReport fromWire(HeartbeatRequest wire, long atNanos) {
+    /// @param baseline the replicas of the report that the heartbeat names as its baseline; if it
+    ///   names none, of any earlier report, to share its unchanged tables
+    static NodeReport fromWire(
+            HeartbeatRequest wire, Map<PartitionId, ReplicaReport> baseline, long atNanos) {
         NodeReport report =
                 NodeReport.of(
                                 ClusterCodec.fromWire(wire.getNode()),
                                 atNanos,
-                                wire.getReplicasList().stream().map(NodeReports::fromWire).toList(),
+                                wire.getReplicasList().stream()
+                                        .map(each ->
+                                                fromWire(each, baseline, wire.getBaseline() != 0))
+                                        .toList(),
                                 capacity(wire),
                                 Level.ofWire(wire.getLevel()))
                         .withClock(
@@ -93,7 +100,11 @@ final class NodeReports {
                 wire.getDiskLoad());
     }
 
-    private static ReplicaReport fromWire(io.kvasir.proto.internal.v1.ReplicaReport wire) {
+    private static ReplicaReport fromWire(
+            io.kvasir.proto.internal.v1.ReplicaReport wire,
+            Map<PartitionId, ReplicaReport> baseline,
+            boolean isDelta) {
+        ReplicaReport before = baseline.get(new PartitionId(wire.getPartition()));
         return new ReplicaReport(
                 new PartitionId(wire.getPartition()),
                 new Epoch(wire.getEpoch()),
@@ -104,7 +115,6 @@ final class NodeReports {
                 wire.getStoredBytes(),
                 wire.getMembersList().stream().map(ReplicaId::parse).toList(),
                 wire.getCaughtUpList().stream().map(ReplicaId::parse).toList(),
-                wire.getDroppedKeyspacesList().stream().map(KeyspaceId::new).toList(),
                 ClusterCodec.range(wire.getRange().getStart(), wire.getRange().getEnd()),
                 new ReplicaLoad(
                         wire.getReadUnits(),
@@ -119,40 +129,54 @@ final class NodeReports {
                                         new PartitionId(wire.getSeal().getInto()),
                                         new Epoch(wire.getSeal().getIntoEpoch())))
                         : Optional.empty(),
-                wire.getRulesList().stream()
-                        .map(rules ->
-                                new RulesReport(
-                                        new KeyspaceId(rules.getKeyspace()),
-                                        rules.getVersion(),
-                                        rules.getSettled(),
-                                        rules.getIndexLagsList().stream()
-                                                .collect(
-                                                        Collectors.toMap(
-                                                                IndexLag::getIndex,
-                                                                IndexLag::getLagMs,
-                                                                Math::max)),
-                                        rules.getLocalIndexSizesList().stream()
-                                                .collect(
-                                                        Collectors.toMap(
-                                                                LocalIndexSize::getIndex,
-                                                                size ->
-                                                                        new TableSize(
-                                                                                size.getItems(),
-                                                                                size.getBytes()),
-                                                                TableSize::plus)),
-                                        rules.getBackfilledBytesMap()))
-                        .toList(),
-                wire.hasCounts() ? Optional.of(sizes(wire.getCounts())) : Optional.empty(),
+                tables(wire, before == null ? ReportedTables.NONE : before.tables(), isDelta),
+                wire.hasCounts(),
                 wire.getChangeBytes(),
                 wire.getOpenShards());
     }
 
-    private static Map<Integer, TableSize> sizes(TableCounts counts) {
-        Map<Integer, TableSize> sizes = HashMap.newHashMap(counts.getTablesCount());
-        for (TableCount table : counts.getTablesList()) {
-            sizes.put(table.getKeyspace(), new TableSize(table.getItems(), table.getBytes()));
+    private static ReportedTables tables(
+            io.kvasir.proto.internal.v1.ReplicaReport wire,
+            ReportedTables baseline,
+            boolean isDelta) {
+        ReportedTables tables = baseline;
+        for (int keyspace : wire.getOutdatedKeyspacesList()) {
+            tables = tables.without(keyspace);
         }
-        return sizes;
+        for (int keyspace : wire.getDroppedKeyspacesList()) {
+            tables = tables.withDropped(keyspace);
+        }
+        for (TableRulesReport rules : wire.getRulesList()) {
+            tables = tables.with(fromWire(rules));
+        }
+        for (TableCount count : wire.getCounts().getTablesList()) {
+            tables =
+                    tables.with(
+                            count.getKeyspace(), new TableSize(count.getItems(), count.getBytes()));
+        }
+        boolean hasUnlisted =
+                tables.dropped().size() > wire.getDroppedKeyspacesCount()
+                        || tables.rules().size() > wire.getRulesCount()
+                        || tables.sizes().size() > wire.getCounts().getTablesCount();
+        return !isDelta && hasUnlisted ? tables(wire, ReportedTables.NONE, false) : tables;
+    }
+
+    private static RulesReport fromWire(TableRulesReport rules) {
+        return new RulesReport(
+                new KeyspaceId(rules.getKeyspace()),
+                rules.getVersion(),
+                rules.getSettled(),
+                rules.getIndexLagsList().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        IndexLag::getIndex, IndexLag::getLagMs, Math::max)),
+                rules.getLocalIndexSizesList().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        LocalIndexSize::getIndex,
+                                        size -> new TableSize(size.getItems(), size.getBytes()),
+                                        TableSize::plus)),
+                rules.getBackfilledBytesMap());
     }
 
     /// A follower that has lost its leader counts as a candidate, also between its attempts.

@@ -9,6 +9,7 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.verdict.ClusterHealth;
+import io.kvasir.control.verdict.OrphanedData;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
@@ -39,6 +40,7 @@ public final class Servers {
     private final LiveCluster cluster;
     private final MemberAddresses members;
     private final LastHeartbeats heartbeats = new LastHeartbeats();
+    private final OrphanedData orphans = new OrphanedData();
     private final InspectionService own;
     private final ChannelCredentials credentials;
     private final Map<String, ServerInfo> peers = new ConcurrentHashMap<>();
@@ -73,7 +75,9 @@ public final class Servers {
     }
 
     public HealthReport health(PlacementLimits limits) {
-        List<HealthProblem> reported = new ArrayList<>(membership);
+        List<HealthProblem> reported = new ArrayList<>();
+        orphans.problem(cluster.snapshot()).ifPresent(reported::add);
+        reported.addAll(membership);
         reported.addAll(problems.get());
         cluster.scrubs().problems(cluster.snapshot()).forEach(reported::add);
         HealthReport report = ClusterHealth.of(cluster.snapshot(), limits, reported);

@@ -6,15 +6,14 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.Index;
-import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -35,7 +34,7 @@ public final class ClusterState {
     private Counters counters = Counters.NONE;
     private @Nullable ClusterMark mark;
     private TreePMap<NodeId, Node> nodes = TreePMap.empty();
-    private TreePMap<TableName, TableEntry> tables = TreePMap.empty();
+    private Catalog catalog = Catalog.EMPTY;
     private TreePMap<PartitionId, PartitionEntry> partitions = TreePMap.empty();
     private TreePMap<PartitionId, SplitEntry> splits = TreePMap.empty();
     private TreePMap<PartitionId, MergeEntry> merges = TreePMap.empty();
@@ -46,9 +45,6 @@ public final class ClusterState {
     private TreePMap<NodeId, Instant> maintenance = TreePMap.empty();
     private int replicationFactor;
     // Lookup indexes derived from the fields above.
-    private TreePSet<TableName> dropping = TreePSet.empty();
-    private TreePSet<TableName> changing = TreePSet.empty();
-    private TreePSet<TableName> outlived = TreePSet.empty();
     private TreePMap<Bytes, PartitionId> byStart = TreePMap.empty();
     private TreePMap<NodeId, TreePSet<PartitionId>> byNode = TreePMap.empty();
 
@@ -69,14 +65,11 @@ public final class ClusterState {
         maintenance = from.maintenance;
         replicationFactor = from.replicationFactor;
         nodes = from.nodes;
-        tables = from.tables;
+        catalog = from.catalog;
         partitions = from.partitions;
         splits = from.splits;
         merges = from.merges;
         draining = from.draining;
-        dropping = from.dropping;
-        changing = from.changing;
-        outlived = from.outlived;
         byStart = from.byStart;
         byNode = from.byNode;
     }
@@ -134,7 +127,11 @@ public final class ClusterState {
     }
 
     public NavigableMap<TableName, TableEntry> tables() {
-        return tables;
+        return catalog.byName();
+    }
+
+    public Catalog catalog() {
+        return catalog;
     }
 
     public NavigableMap<PartitionId, PartitionEntry> partitions() {
@@ -205,21 +202,15 @@ public final class ClusterState {
 
     /// The names of the tables and global indexes (`table/index`) with keys in a range.
     public List<String> tablesIn(KeyRange range) {
-        List<String> names = new ArrayList<>();
-        for (TableEntry entry : tables.values()) {
-            Table table = entry.table();
-            if (GlobalKey.keyspaceRange(table.keyspace()).overlaps(range)) {
-                names.add(
-                        table.name()
-                                + (table.managed().fill().isPresent() ? " (being filled)" : ""));
-            }
-            for (Index index : table.indexes()) {
-                if (index.isGlobal() && GlobalKey.keyspaceRange(index.keyspace()).overlaps(range)) {
-                    names.add(table.name() + "/" + index.name());
-                }
-            }
-        }
-        return names;
+        return catalog.keyspacesIn(range)
+                .sorted(
+                        Comparator.comparing((Catalog.Keyspace each) -> each.owner().table().name())
+                                .thenComparing(each -> each.index().map(Index::number).orElse(0)))
+                .map(each ->
+                        each.index().isEmpty() && each.owner().table().managed().fill().isPresent()
+                                ? each.name() + " (being filled)"
+                                : each.name())
+                .toList();
     }
 
     /// When each node's maintenance ends, or has expired.
@@ -243,7 +234,7 @@ public final class ClusterState {
     }
 
     public Optional<TableEntry> table(TableName name) {
-        return Optional.ofNullable(tables.get(name));
+        return Optional.ofNullable(tables().get(name));
     }
 
     /// A table that was not deleted.
@@ -257,17 +248,12 @@ public final class ClusterState {
 
     /// The tables with keyspaces being dropped.
     public List<TableEntry> droppingTables() {
-        return dropping.stream().flatMap(name -> table(name).stream()).toList();
+        return catalog.having(TableTrait.DROPPING);
     }
 
     /// The tables whose partitions have not yet received or finished applying their rules.
     public List<TableEntry> changingTables() {
-        return changing.stream().flatMap(name -> table(name).stream()).toList();
-    }
-
-    /// The tables that are retained after their deletion, or have an ended stream.
-    public List<TableEntry> tablesWithRetention() {
-        return outlived.stream().flatMap(name -> table(name).stream()).toList();
+        return catalog.having(TableTrait.CHANGING);
     }
 
     /// The partitions with a replica assigned to the node, under any storage id.
@@ -334,13 +320,8 @@ public final class ClusterState {
     private void replay(StateRecord record) {
         switch (record) {
             case StateRecord.NodePut put -> nodes = nodes.plus(put.node().id(), put.node());
-            case StateRecord.TablePut put -> putTable(put.entry());
-            case StateRecord.TableRemoved removed -> {
-                tables = tables.minus(removed.name());
-                dropping = dropping.minus(removed.name());
-                changing = changing.minus(removed.name());
-                outlived = outlived.minus(removed.name());
-            }
+            case StateRecord.TablePut put -> catalog = catalog.with(put.entry());
+            case StateRecord.TableRemoved removed -> catalog = catalog.without(removed.name());
             case StateRecord.PartitionPut put -> {
                 removePartition(put.entry().id());
                 putPartition(put.entry());
@@ -383,14 +364,6 @@ public final class ClusterState {
         }
     }
 
-    private void putTable(TableEntry entry) {
-        TableName name = entry.table().name();
-        tables = tables.plus(name, entry);
-        dropping = entry.dropped().isEmpty() ? dropping.minus(name) : dropping.plus(name);
-        changing = entry.isBeingChanged() ? changing.plus(name) : changing.minus(name);
-        outlived = entry.hasRetention() ? outlived.plus(name) : outlived.minus(name);
-    }
-
     private void putPartition(PartitionEntry entry) {
         replicationFactor = Math.max(replicationFactor, entry.replicas().size());
         partitions = partitions.plus(entry.id(), entry);
@@ -431,7 +404,7 @@ public final class ClusterState {
                 && counters.equals(that.counters)
                 && Objects.equals(mark, that.mark)
                 && nodes.equals(that.nodes)
-                && tables.equals(that.tables)
+                && tables().equals(that.tables())
                 && partitions.equals(that.partitions)
                 && splits.equals(that.splits)
                 && merges.equals(that.merges)
@@ -455,7 +428,7 @@ public final class ClusterState {
                 + ": "
                 + nodes.size()
                 + " nodes, "
-                + tables.size()
+                + tables().size()
                 + " tables, "
                 + partitions.size()
                 + " partitions";

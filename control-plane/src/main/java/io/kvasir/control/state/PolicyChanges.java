@@ -34,9 +34,8 @@ final class PolicyChanges {
             return;
         }
         state.requireLevel(Level.RESOURCE_POLICIES, "Resource policies");
-        for (TableEntry other : state.tables().values()) {
-            bytes += other.table().name().equals(table.name()) ? 0 : policyBytes(other.table());
-        }
+        bytes += state.catalog().policyBytes();
+        bytes -= state.table(table.name()).map(old -> policyBytes(old.table())).orElse(0L);
         if (bytes > CLUSTER_BYTES_MAX) {
             throw new RequestFailedException(
                     ErrorCode.LIMIT_EXCEEDED,
@@ -47,7 +46,7 @@ final class PolicyChanges {
         }
     }
 
-    private static long policyBytes(Table table) {
+    static long policyBytes(Table table) {
         return Stream.concat(
                         Stream.of(table.settings().resourcePolicy()),
                         table.streams().stream().map(ChangeStream::resourcePolicy))

@@ -6,7 +6,10 @@ import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TtlStatus;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A table with its control plane bookkeeping.
@@ -84,11 +87,22 @@ public record TableEntry(
         return rulesVersion > rulesSettled && (!isDeleted() || isRetained());
     }
 
-    /// Whether it, or one of its streams, has ended and is kept for a limited time.
-    boolean hasRetention() {
+    /// When the deleted table, or the first of its ended streams, is no longer kept.
+    Optional<Instant> retentionEnd() {
         return isDeleted()
-                ? isRetained()
-                : table.streams().stream().anyMatch(stream -> stream.endedAt().isPresent());
+                ? table.managed().retainedUntil()
+                : table.streams().stream()
+                        .flatMap(stream -> stream.goneAt().stream())
+                        .min(Comparator.naturalOrder());
+    }
+
+    /// Its own keyspace, then those of its global indexes.
+    public List<Catalog.Keyspace> keyspaces() {
+        return Stream.concat(
+                        Stream.of(Optional.<Index>empty()),
+                        table.indexes().stream().filter(Index::isGlobal).map(Optional::of))
+                .map(index -> new Catalog.Keyspace(this, index))
+                .toList();
     }
 
     /// The indexes that partitions must maintain. A new table's indexes need no backfill and are

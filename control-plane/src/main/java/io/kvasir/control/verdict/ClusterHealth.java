@@ -10,6 +10,7 @@ import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StreamGap;
 import io.kvasir.control.state.TableEntry;
+import io.kvasir.control.state.TableTrait;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
@@ -46,7 +47,8 @@ public final class ClusterHealth {
     }
 
     /// @param snapshot that of the control plane's leader
-    /// @param reported the problems that routers, scrubs and the poll of the control planes find
+    /// @param reported the problems that [OrphanedData], routers, scrubs and the poll of the
+    ///   control planes find
     public static HealthReport of(
             ClusterSnapshot snapshot, PlacementLimits limits, Collection<HealthProblem> reported) {
         ClusterHealth health = new ClusterHealth(snapshot, limits);
@@ -66,7 +68,6 @@ public final class ClusterHealth {
         }
         health.checkRegions();
         health.checkStreams();
-        OrphanedData.problem(snapshot).ifPresent(health.problems::add);
         health.noteHeldLevel();
         snapshot.inMaintenance().forEach(health::noteMaintenance);
         health.problems.addAll(reported);
@@ -235,8 +236,7 @@ public final class ClusterHealth {
         add(
                 "stream-gap",
                 "table",
-                snapshot.state().tables().values().stream()
-                        .filter(entry -> !entry.isDeleted())
+                snapshot.state().catalog().having(TableTrait.STREAM_GAP).stream()
                         .map(TableEntry::table)
                         .flatMap(table ->
                                 StreamGap.end(table).stream()

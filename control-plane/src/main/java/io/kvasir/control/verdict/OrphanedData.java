@@ -1,53 +1,76 @@
 package io.kvasir.control.verdict;
 
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.health.ReportedTables;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
-import io.kvasir.control.state.TableEntry;
+import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.v1.HealthProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
-/// The check for items that belong to no table, which a recovery with an old map leaves.
-final class OrphanedData {
-    private OrphanedData() {}
+/// The check for items that belong to no table, which a recovery with an old map leaves. It
+/// examines only the keyspaces whose size or table has changed since the last check.
+public final class OrphanedData {
+    /// The keyspaces without a table that may have items.
+    private final Set<Integer> suspects = new TreeSet<>();
 
-    static Optional<HealthProblem> problem(ClusterSnapshot snapshot) {
-        List<ReplicaReport> leaders =
-                snapshot.state().partitions().keySet().stream()
-                        .flatMap(id -> snapshot.leaderReport(id).stream())
+    private ClusterState checkedState = ClusterState.EMPTY;
+    private Map<PartitionId, ReportedTables> checkedReports = Map.of();
+
+    private void addSuspects(ClusterSnapshot snapshot) {
+        ClusterState state = snapshot.state();
+        for (TableName name : state.catalog().changedSince(checkedState.catalog())) {
+            checkedState
+                    .table(name)
+                    .ifPresent(old ->
+                            old.keyspaces().forEach(each -> suspects.add(each.id().value())));
+        }
+        Map<PartitionId, ReportedTables> reports = new TreeMap<>();
+        for (PartitionId id : state.partitions().keySet()) {
+            snapshot.leaderReport(id).ifPresent(leader -> reports.put(id, leader.tables()));
+        }
+        reports.forEach((id, tables) ->
+                suspects.addAll(
+                        tables.sizes()
+                                .changedSince(
+                                        checkedReports
+                                                .getOrDefault(id, ReportedTables.NONE)
+                                                .sizes())));
+        checkedState = state;
+        checkedReports = reports;
+    }
+
+    private boolean anyLeader(Predicate<ReportedTables> condition) {
+        return checkedReports.values().stream().anyMatch(condition);
+    }
+
+    public synchronized Optional<HealthProblem> problem(ClusterSnapshot snapshot) {
+        addSuspects(snapshot);
+        suspects.removeIf(id ->
+                checkedState.catalog().keyspace(new KeyspaceId(id)).isPresent()
+                        || !anyLeader(tables ->
+                                tables.sizes().getOrDefault(id, TableSize.NONE).items() > 0));
+        List<KeyspaceId> keyspaces =
+                suspects.stream()
+                        .map(KeyspaceId::new)
+                        .filter(id -> !anyLeader(tables -> tables.isDropped(id)))
                         .toList();
-        Set<Integer> keyspaces = new TreeSet<>();
-        for (ReplicaReport leader : leaders) {
-            leader.sizes()
-                    .orElse(Map.of())
-                    .forEach((keyspace, size) -> {
-                        if (size.items() > 0) {
-                            keyspaces.add(keyspace);
-                        }
-                    });
-        }
-        for (TableEntry entry : snapshot.state().tables().values()) {
-            keyspaces.remove(entry.table().keyspace().value());
-            entry.table().indexes().forEach(index -> keyspaces.remove(index.keyspace().value()));
-        }
-        if (!keyspaces.isEmpty()) {
-            leaders.forEach(leader ->
-                    leader.droppedKeyspaces().forEach(each -> keyspaces.remove(each.value())));
-        }
         if (keyspaces.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(
                 HealthReports.degraded(
                         "orphaned-data",
-                        HealthReports.named(
-                                        "keyspace",
-                                        keyspaces.stream().map(KeyspaceId::new).toList())
+                        HealthReports.named("keyspace", keyspaces)
                                 + " with items that belong to no table",
                         "recover the control planes again, with an old data directory as --map, or with --adopt, then delete the tables that you do not need; see docs/DISASTER-RECOVERY.md"));
     }

@@ -85,7 +85,7 @@ class ConsoleJsonTest {
         String actual =
                 Stream.of(
                                 cluster(snapshot, tables).json().bytes(),
-                                tables.of(music).bytes(),
+                                tables.of(new TableEntry(music, "")).bytes(),
                                 new PartitionsDocument(
                                                 snapshot, limits, PLAN, new Query(Order.HEAT, 9, 0))
                                         .json()

@@ -64,6 +64,16 @@ public final class ReplicaReports {
             Optional<Seal> seal,
             List<RulesReport> rules,
             Optional<Map<Integer, TableSize>> sizes) {
+        ReportedTables tables = ReportedTables.NONE;
+        for (KeyspaceId keyspace : droppedKeyspaces) {
+            tables = tables.withDropped(keyspace.value());
+        }
+        for (RulesReport report : rules) {
+            tables = tables.with(report);
+        }
+        for (var size : sizes.orElse(Map.of()).entrySet()) {
+            tables = tables.with(size.getKey(), size.getValue());
+        }
         return new ReplicaReport(
                 partition,
                 epoch,
@@ -74,12 +84,11 @@ public final class ReplicaReports {
                 storedBytes,
                 members,
                 caughtUp,
-                droppedKeyspaces,
                 range,
                 load,
                 seal,
-                rules,
-                sizes,
+                tables,
+                sizes.isPresent(),
                 0,
                 0);
     }

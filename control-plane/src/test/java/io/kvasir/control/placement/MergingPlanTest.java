@@ -7,6 +7,7 @@ import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.health.Observed;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.health.ReportedTables;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
@@ -299,12 +300,11 @@ class MergingPlanTest {
                 bytes.getOrDefault(id, MEGABYTE),
                 leads ? replicas : List.of(),
                 leads ? replicas : List.of(),
-                List.of(),
                 range(i),
                 loads.getOrDefault(id, ReplicaLoad.NONE),
                 Optional.empty(),
-                List.of(),
-                Optional.empty(),
+                ReportedTables.NONE,
+                false,
                 changeBytes.getOrDefault(id, 0L),
                 openShards);
     }

@@ -9,10 +9,9 @@ import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.ReplicaReports;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
-import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
-import io.kvasir.control.verdict.ClusterHealth;
+import io.kvasir.control.verdict.OrphanedData;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.key.KeyspaceId;
@@ -30,6 +29,7 @@ class OrphanedDataTest {
     private static final KeyspaceId KEYSPACE = KeyspaceId.ofCounter(1);
 
     private final SmallCluster cluster = new SmallCluster();
+    private final OrphanedData check = new OrphanedData();
 
     @Test
     void itemsWithoutATableAreNotHealthy() {
@@ -77,12 +77,10 @@ class OrphanedDataTest {
                                         now.nowNanos(),
                                         List.of(leader),
                                         NodeCapacity.UNKNOWN));
-        return ClusterHealth.of(
+        return check
+                .problem(
                         new ClusterSnapshot(
-                                now.state(), observed, now.nowNanos(), now.silenceMax(), now.now()),
-                        new PlacementLimits(1, 1, 0, 64),
-                        List.of())
-                .getProblemsList()
+                                now.state(), observed, now.nowNanos(), now.silenceMax(), now.now()))
                 .stream()
                 .map(each -> each.getVerdict() + " " + each.getCode());
     }

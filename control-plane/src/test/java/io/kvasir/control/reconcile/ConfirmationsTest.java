@@ -141,16 +141,17 @@ class ConfirmationsTest {
             ClusterSnapshot snapshot, TableEntry entry, Level level) {
         ClusterState state = with(snapshot, entry).state();
         Command raise = new Command.RaiseLevel(level, new ClusterId(7));
-        return LostRules.repairs(
-                new ClusterSnapshot(
-                        state.apply(
-                                state.lastEntry().next(1),
-                                Evaluator.evaluate(state, raise).records()),
-                        snapshot.observed(),
-                        0,
-                        Duration.ofSeconds(5),
-                        Instant.EPOCH),
-                Instant.EPOCH);
+        return new LostRules()
+                .repairs(
+                        new ClusterSnapshot(
+                                state.apply(
+                                        state.lastEntry().next(1),
+                                        Evaluator.evaluate(state, raise).records()),
+                                snapshot.observed(),
+                                0,
+                                Duration.ofSeconds(5),
+                                Instant.EPOCH),
+                        Instant.EPOCH);
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.v1.WatchMapRequest;
 import io.kvasir.runtime.time.Timers;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
@@ -99,7 +100,7 @@ class MapPublisherTest {
         for (int i = 0; i < count; i++) {
             MapStream stream = new MapStream();
             streams.add(stream);
-            publisher.add(stream);
+            publisher.add(WatchMapRequest.getDefaultInstance(), stream);
         }
     }
 

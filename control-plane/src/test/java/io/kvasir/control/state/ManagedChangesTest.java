@@ -65,7 +65,9 @@ class ManagedChangesTest {
 
         assertThat(rules().getWriteMode()).isEqualTo(WriteMode.WRITE_MODE_FROZEN);
         assertThat(rules().hasLog()).isTrue();
-        assertThat(state.changingTables()).hasSize(1).isEqualTo(state.tablesWithRetention());
+        assertThat(state.changingTables())
+                .hasSize(1)
+                .isEqualTo(state.catalog().expiredAt(Instant.MAX));
         settle();
         assertThat(state.droppingTables()).isEmpty();
 

@@ -117,7 +117,7 @@ class StreamChangesTest {
         assertThat(latest().state()).isEqualTo(ChangeStream.State.DISABLING);
         settle();
         assertThat(latest().state()).isEqualTo(ChangeStream.State.DISABLED);
-        assertThat(state.tablesWithRetention()).containsExactly(entry());
+        assertThat(state.catalog().expiredAt(Instant.MAX)).containsExactly(entry());
 
         TableEntry before = entry();
         run(new Command.ForgetStreams(NAME, "id", end.plus(Duration.ofHours(2))));
@@ -125,7 +125,7 @@ class StreamChangesTest {
         run(new Command.ForgetStreams(NAME, "id", end.plus(Duration.ofHours(2)).plusMillis(1)));
         assertThat(entry().table().streams()).isEmpty();
         assertThat(entry().rulesVersion()).isGreaterThan(before.rulesVersion());
-        assertThat(state.tablesWithRetention()).isEmpty();
+        assertThat(state.catalog().expiredAt(Instant.MAX)).isEmpty();
 
         change(new StreamChange.Enable(IMAGES), end);
         assertThat(latest().number()).isEqualTo(2);
@@ -197,7 +197,7 @@ class StreamChangesTest {
         change(new StreamChange.Disable(), NOW.plusSeconds(9));
         ClusterState read = StateCodec.snapshot(StateCodec.snapshot(state));
         assertThat(read.table(NAME)).contains(entry());
-        assertThat(read.tablesWithRetention()).containsExactly(entry());
+        assertThat(read.catalog().expiredAt(Instant.MAX)).containsExactly(entry());
     }
 
     @Test

@@ -153,11 +153,7 @@ public record ClusterSnapshot(
     }
 
     private Optional<RulesReport> rules(PartitionId partition, KeyspaceId table) {
-        return leaderReport(partition)
-                .flatMap(leader ->
-                        leader.rules().stream()
-                                .filter(rules -> rules.keyspace().equals(table))
-                                .findFirst());
+        return leaderReport(partition).flatMap(leader -> leader.tables().rules(table));
     }
 
     /// A global index's lag behind its table, from the latest reports of the table's partition

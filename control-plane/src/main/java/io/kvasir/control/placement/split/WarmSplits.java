@@ -4,7 +4,7 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.PartitionEntry;
-import io.kvasir.control.state.TableEntry;
+import io.kvasir.control.state.TableTrait;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
@@ -39,11 +39,7 @@ final class WarmSplits {
         this.snapshot = snapshot;
         this.state = snapshot.state();
         this.limits = limits;
-        for (TableEntry entry : state.tables().values()) {
-            if (!entry.isDeleted()) {
-                add(entry.table());
-            }
-        }
+        state.catalog().having(TableTrait.PRE_SPLIT).forEach(entry -> add(entry.table()));
     }
 
     /// The next split that a partition needs.
