@@ -1,8 +1,13 @@
 package io.kvasir.node.store.rocksdb;
 
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.store.Compactor;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
 import java.util.Comparator;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -10,13 +15,15 @@ import org.slf4j.LoggerFactory;
 
 /// Manual compactions that free the space of deleted data. RocksDB by itself compacts only as new
 /// data arrives, and a full disk accepts none.
-public final class Reclaimer implements AutoCloseable {
+public final class Reclaimer implements Compactor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
 
     /// Each attempt flushes a file to level 0, and RocksDB stalls writes if there are 20.
     private static final int LEVEL_0_FILES_MAX = 12;
 
-    private final RocksNodeStore stores;
+    private static final long SNAPSHOT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+private final RocksNodeStore stores;
     private final CompactRangeOptions options = new CompactRangeOptions().setAllowWriteStall(true);
 
     public Reclaimer(RocksNodeStore stores) {
@@ -46,15 +53,44 @@ public final class Reclaimer implements AutoCloseable {
         try {
             stores.reclaiming = true;
             stores.limitCompactions();
-            return store.compact(options, LEVEL_0_FILES_MAX);
-        } catch (RocksDBException | StoreClosedException | IllegalArgumentException e) {
-            // RocksJava throws the last for a compaction that does not fit on the disk.
-            LOG.debug("partition {} was not compacted", store.partition(), e);
-            return false;
-        } finally {
-            stores.reclaiming = false;
-        }
-    }
+            return isCompacted(store, KeyRange.ALL);
+} finally {
+stores.reclaiming = false;
+}
+}
+
+/// First waits for the readers of earlier snapshots, in any partition, for which RocksDB would
+/// keep the deleted records.
+@Override
+public synchronized boolean compact(PartitionId partition, KeyRange range) {
+if (!options.isOwningHandle()) {
+return false;
+}
+long deleted = stores.rocks().getLatestSequenceNumber();
+while (!options.canceled() && hasSnapshotBefore(deleted)) {
+LockSupport.parkNanos(SNAPSHOT_POLL_NANOS);
+}
+return stores.stores().stream().anyMatch(store -> store.partition().equals(partition) && isCompacted(store, range));
+}
+
+private boolean hasSnapshotBefore(long sequence) {
+try {
+long oldest = stores.rocks().getLongProperty("rocksdb.oldest-snapshot-sequence");
+return oldest != 0 && oldest < sequence;
+} catch (RocksDBException e) {
+throw new StoreException("cannot find the oldest snapshot", e);
+}
+}
+
+private boolean isCompacted(RocksPartitionStore store, KeyRange range) {
+try {
+return store.compact(range, options, LEVEL_0_FILES_MAX);
+} catch (RocksDBException | StoreClosedException | IllegalArgumentException e) {
+// RocksJava throws the last for a compaction that does not fit on the disk.
+LOG.debug("partition {} was not compacted", store.partition(), e);
+return false;
+}
+}
 
     /// Cancels the running compaction, and waits for it.
     @Override

@@ -11,6 +11,11 @@ import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
 import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreReader.Direction;
+import io.kvasir.node.store.StoreReader.Lookup;
+import io.kvasir.node.store.StoreReader.ScanEnd;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.node.store.StoreReader.Visitor;
 import io.kvasir.node.store.StoreScrub;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -369,17 +374,18 @@ final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    /// Flushes the store and merges its levels, which drops the deleted records.
+    /// Flushes the store and merges its levels in a range, which drops the deleted records.
     ///
     /// @return false, with no effect, if level 0 has too many files, or one file is corrupt
-    boolean compact(CompactRangeOptions options, int level0FilesMax) throws RocksDBException {
+    boolean compact(KeyRange range, CompactRangeOptions options, int level0FilesMax) throws RocksDBException {
         Generation generation = acquire();
         try {
             String files = database.getProperty(generation.handle(), "rocksdb.num-files-at-level0");
             if (generation.damaged || Integer.parseInt(files) > level0FilesMax) {
                 return false;
             }
-            database.compactRange(generation.handle(), null, null, options);
+            Bytes end = range.end();
+database.compactRange(generation.handle(), range.start().isEmpty() ? null : range.start().array(), end == null ? null : end.array(), options);
             return true;
         } finally {
             generation.release();
