@@ -99,9 +99,11 @@ final class FeedBarrier {
                         Math.min(WAIT_NANOS_MAX, caller.timeLeftNanos() / 2))
                 .thenApplyAsync(
                         shown -> {
-                            if (!shown) {
-                                requireLeading(request, items, replica);
-                            }
+                            // After a split, the feed may have missed records that were deleted here.
+access.requireUnchanged(replica, request.getPartition(), items);
+if (!shown && !replica.leadership().ready()) {
+throw new RejectedException(StorageErrors.notLeader(replica));
+}
                             return PassFeedResponse.newBuilder()
                                     .setPassed(shown)
                                     .setVersion(requested)
@@ -110,10 +112,5 @@ final class FeedBarrier {
                         caller.thread());
     }
 
-    private void requireLeading(PassFeedRequest request, List<KeyRange> items, Replica replica) {
-        access.requireUnchanged(replica, request.getPartition(), items);
-        if (!replica.leadership().ready()) {
-            throw new RejectedException(StorageErrors.notLeader(replica));
-        }
-    }
+    
 }
