@@ -22,6 +22,7 @@
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-runtime</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>

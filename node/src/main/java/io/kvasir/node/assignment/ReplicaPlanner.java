@@ -165,8 +165,10 @@ public final class ReplicaPlanner {
     private void lead(
             Desired wanted, ActualReplica replicas, ReplicaStatus status, List<Action> actions) {
         PartitionId partition = wanted.partition().id();
+        // An assignment from before a split would bring back the tables that were pruned since.
         List<KeyspaceId> toDrop =
                 wanted.droppedKeyspaces().stream()
+                        .filter(replicas.state()::overlaps)
                         .filter(keyspace -> !replicas.state().isDropped(keyspace))
                         .limit(DROPS_PER_ENTRY_MAX)
                         .toList();
@@ -176,7 +178,8 @@ public final class ReplicaPlanner {
         wanted.rules()
                 .forEach((keyspace, rules) -> {
                     Optional<TableRules> known = replicas.state().tables().rules(keyspace);
-                    if (known.isEmpty() || known.get().version() < rules.version()) {
+                    if (replicas.state().overlaps(keyspace)
+                            && (known.isEmpty() || known.get().version() < rules.version())) {
                         actions.add(new Action.SetRules(partition, keyspace, rules));
                     }
                 });

@@ -5,32 +5,27 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.store.Space;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.SequencedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /// The table metadata that a partition's log has established. Immutable, because states share it.
+/// Its collections are persistent, so a change to one table does not copy the others.
 ///
 /// @param dropped the keyspaces whose items are permanently deleted
 /// @param rules the rules by keyspace, for tables that have any
 /// @param sweep the progress of TTL deletion
 /// @param counted whether each entry updates the tables' item counts
 public record KnownTables(
-        SequencedSet<Integer> dropped,
-        SequencedMap<Integer, TableRules> rules,
+        TreePSet<Integer> dropped,
+        TreePMap<Integer, TableRules> rules,
         TtlSweep sweep,
         boolean counted) {
-    public static final KnownTables NONE = ofDropped(new TreeSet<>());
-
-    static KnownTables ofDropped(SequencedSet<Integer> dropped) {
-        return new KnownTables(dropped, new TreeMap<>(), TtlSweep.NONE, false);
-    }
+    public static final KnownTables NONE =
+            new KnownTables(TreePSet.empty(), TreePMap.empty(), TtlSweep.NONE, false);
 
     public Optional<TableRules> rules(KeyspaceId keyspace) {
         return rules.isEmpty()
@@ -57,11 +52,12 @@ public record KnownTables(
         return Space.COUNTED.key(start);
     }
 
-    KnownTables withDropped(int keyspace) {
-        TreeSet<Integer> more = new TreeSet<>(dropped);
-        return more.add(keyspace)
-                ? new KnownTables(Collections.unmodifiableSequencedSet(more), rules, sweep, counted)
-                : this;
+    KnownTables withDropped(int keyspace, boolean isDropped) {
+        return new KnownTables(
+                isDropped ? dropped.plus(keyspace) : dropped.minus(keyspace),
+                rules,
+                sweep,
+                counted);
     }
 
     KnownTables with(TtlSweep changed) {
@@ -74,23 +70,22 @@ public record KnownTables(
 
     /// @param stored the new value under the rules key; null if it was deleted
     KnownTables withRules(Bytes key, @Nullable Bytes stored) {
-        TreeMap<Integer, TableRules> changed = new TreeMap<>(rules);
         int keyspace = TableRules.keyspace(key).value();
-        if (stored == null) {
-            changed.remove(keyspace);
-        } else {
-            changed.put(keyspace, TableRules.decode(key, stored));
-        }
         return new KnownTables(
-                dropped, Collections.unmodifiableSequencedMap(changed), sweep, counted);
+                dropped,
+                stored == null
+                        ? rules.minus(keyspace)
+                        : rules.plus(keyspace, TableRules.decode(key, stored)),
+                sweep,
+                counted);
     }
 
     /// Returns the metadata of a split's child, undoing the parent's changes since the split.
     KnownTables atSplit(SplitManifest split) {
-        TreeSet<Integer> known = new TreeSet<>(dropped);
-        split.droppedSince().forEach(known::remove);
-        KnownTables child = ofDropped(Collections.unmodifiableSequencedSet(known));
-        child = new KnownTables(child.dropped, rules, TtlSweep.NONE, false);
+        KnownTables child = new KnownTables(dropped, rules, TtlSweep.NONE, false);
+        for (int keyspace : split.toggledDrops()) {
+            child = child.withDropped(keyspace, !child.dropped.contains(keyspace));
+        }
         for (var each : split.rulesBefore().sequencedEntrySet()) {
             Bytes key = TableRules.key(new KeyspaceId(each.getKey()));
             child = child.withRules(key, each.getValue().isEmpty() ? null : each.getValue());
@@ -105,11 +100,10 @@ public record KnownTables(
             Function<Bytes, @Nullable Bytes> get,
             Function<KeyRange, Iterable<Bytes>> keys,
             Bytes start) {
-        TreeSet<Integer> dropped = new TreeSet<>();
+        KnownTables loaded = NONE;
         for (Bytes key : keys.apply(KeyRange.ofPrefix(PartitionState.DROPPED))) {
-            dropped.add(TableRules.keyspace(key).value());
+            loaded = loaded.withDropped(TableRules.keyspace(key).value(), true);
         }
-        KnownTables loaded = ofDropped(Collections.unmodifiableSequencedSet(dropped));
         for (Bytes key : keys.apply(KeyRange.ofPrefix(TableRules.PREFIX))) {
             loaded = loaded.withRules(key, get.apply(key));
         }

@@ -123,6 +123,11 @@ public record PartitionState(
         return tables.dropped().contains(keyspace.value());
     }
 
+    /// Whether the range includes any key of a table.
+    public boolean overlaps(KeyspaceId table) {
+        return range().overlaps(GlobalKey.keyspaceRange(table));
+    }
+
     /// Returns the splits whose child replica has not yet been created on this node.
     public List<SplitManifest> pendingSplits() {
         return splits.values().stream().filter(SplitManifest::isPending).toList();
@@ -172,10 +177,14 @@ public record PartitionState(
         return with(Collections.unmodifiableSequencedMap(more));
     }
 
-    /// Children that are not yet created here keep the keyspaces that the parent drops from now on.
-    private PartitionState withDropped(int keyspace) {
-        KnownTables known = tables.withDropped(keyspace);
-        return known.equals(tables) ? this : with(known, split -> split.dropped(keyspace));
+    /// Children that are not yet created here keep the drop markers from the time of their split.
+    private PartitionState withDropped(Bytes key, boolean dropped) {
+        KeyspaceId keyspace = TableRules.keyspace(key);
+        return isDropped(keyspace) == dropped
+                ? this
+                : with(
+                        tables.withDropped(keyspace.value(), dropped),
+                        split -> split.withToggledDrop(keyspace.value()));
     }
 
     /// Children that are not yet created here keep the rules from the time of their split.
@@ -238,7 +247,7 @@ public record PartitionState(
             switch (mutation) {
                 case Mutation.Put put when Space.META.holds(put.key()) -> {
                     if (put.key().startsWith(DROPPED)) {
-                        updated = updated.withDropped(TableRules.keyspace(put.key()).value());
+                        updated = updated.withDropped(put.key(), true);
                     } else if (put.key().startsWith(TableRules.PREFIX)) {
                         updated = updated.withRules(put.key(), put.value());
                     } else if (put.key().equals(TtlSweep.KEY)) {
@@ -257,12 +266,8 @@ public record PartitionState(
                 case Mutation.Put put when Space.COUNTED.holds(put.key()) ->
                         updated = updated.withCounted(put.key(), true);
                 case Mutation.Put put -> locked += isLockWithin(updated.range(), put.key()) ? 1 : 0;
-                case Mutation.Delete delete when delete.key().equals(MERGE) ->
-                        updated = updated.in((Merging) null);
-                case Mutation.Delete delete when delete.key().startsWith(TableRules.PREFIX) ->
-                        updated = updated.withRules(delete.key(), null);
-                case Mutation.Delete delete when delete.key().equals(TtlSweep.KEY) ->
-                        updated = updated.withSweep(null);
+                case Mutation.Delete delete when Space.META.holds(delete.key()) ->
+                        updated = updated.without(delete.key());
                 case Mutation.Delete delete when Space.COUNTED.holds(delete.key()) ->
                         updated = updated.withCounted(delete.key(), false);
                 case Mutation.Delete delete -> locked -= LockRecord.isLockKey(delete.key()) ? 1 : 0;
@@ -284,6 +289,18 @@ public record PartitionState(
                 updated.tables,
                 updated.splits,
                 updated.merging);
+    }
+
+    /// Applies the deletion of a metadata record.
+    private PartitionState without(Bytes key) {
+        if (key.startsWith(DROPPED)) {
+            return withDropped(key, false);
+        } else if (key.startsWith(TableRules.PREFIX)) {
+            return withRules(key, null);
+        } else if (key.equals(TtlSweep.KEY)) {
+            return withSweep(null);
+        }
+        return key.equals(MERGE) ? in((Merging) null) : this;
     }
 
     /// If the leader timestamped the split, or the partition has counts or rules, no server that
@@ -366,7 +383,7 @@ public record PartitionState(
         if (!key.startsWith(SPLIT)) {
             return value;
         }
-        return SplitManifest.decode(key, value).copied().encode(key);
+        return SplitManifest.decode(key, value).in(SplitManifest.Phase.JOIN).encode(key);
     }
 
     /// Returns the mutation that stores the log position.

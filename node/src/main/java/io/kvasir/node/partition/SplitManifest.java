@@ -15,11 +15,12 @@ import io.kvasir.node.store.Mutation;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePVector;
 
 /// A parent replica's record of a split: the child partition, and this replica's remaining work. It
 /// is written when the split entry is applied; each replica then tracks its own progress.
@@ -29,8 +30,8 @@ import java.util.TreeMap;
 /// @param at the split's position in the parent's log; the child's log continues from its index
 /// @param locks the number of locked items in the child's range at the split
 /// @param bornAt the hybrid time of the split; 0 if unknown
-/// @param droppedSince keyspaces that the parent dropped after the split; the child still has their
-///   items
+/// @param toggledDrops a keyspace for each time that the parent has set or deleted its drop marker
+///   since the split
 /// @param rulesBefore the stored rules at the split, for each keyspace whose rules have since
 ///   changed in the parent; an empty value if it had none
 public record SplitManifest(
@@ -40,7 +41,7 @@ public record SplitManifest(
         LogPosition at,
         long locks,
         long bornAt,
-        List<Integer> droppedSince,
+        List<Integer> toggledDrops,
         SequencedMap<Integer, Bytes> rulesBefore,
         Phase phase) {
     /// The number of completed splits that are kept for snapshots of the store.
@@ -86,8 +87,12 @@ public record SplitManifest(
 
     public SplitManifest {
         peers = List.copyOf(peers);
-        droppedSince = List.copyOf(droppedSince);
-        rulesBefore = Collections.unmodifiableSequencedMap(new TreeMap<>(rulesBefore));
+        toggledDrops = TreePVector.from(toggledDrops);
+        rulesBefore = persistent(rulesBefore);
+    }
+
+    private static TreePMap<Integer, Bytes> persistent(SequencedMap<Integer, Bytes> rules) {
+        return rules instanceof TreePMap<Integer, Bytes> shared ? shared : TreePMap.from(rules);
     }
 
     public boolean isPending() {
@@ -106,38 +111,34 @@ public record SplitManifest(
                 child, Epoch.FIRST, range, peers.stream().map(Member::replica).toList(), leader);
     }
 
+    /// Returns the manifest in a later phase, in which no child is seeded from this store.
     public SplitManifest in(Phase next) {
         return new SplitManifest(
-                child, range, peers, at, locks, bornAt, droppedSince, rulesBefore, next);
-    }
-
-    /// Returns the manifest as a snapshot of the parent contains it.
-    SplitManifest copied() {
-        return new SplitManifest(
-                child, range, peers, at, locks, bornAt, List.of(), new TreeMap<>(), Phase.JOIN);
+                child, range, peers, at, locks, bornAt, List.of(), new TreeMap<>(), next);
     }
 
     /// @param time the hybrid time of the split entry; 0 if servers that know only the first format
     ///   may have to read the manifest
     SplitManifest applied(LogPosition position, long locked, long time) {
         return new SplitManifest(
-                child, range, peers, position, locked, time, droppedSince, rulesBefore, phase);
+                child, range, peers, position, locked, time, toggledDrops, rulesBefore, phase);
     }
 
-    /// Records that the parent dropped a keyspace, of which it can no longer delete the child's
-    /// part.
-    SplitManifest dropped(int keyspace) {
-        List<Integer> more = new ArrayList<>(droppedSince);
-        more.add(keyspace);
+    /// Records that the parent set or deleted a drop marker. The child keeps those of the split,
+    /// because it drops its part of a table by itself.
+    SplitManifest withToggledDrop(int keyspace) {
+        List<Integer> more = TreePVector.from(toggledDrops).plus(keyspace);
         return new SplitManifest(child, range, peers, at, locks, bornAt, more, rulesBefore, phase);
     }
 
     /// Records that the parent changed a table's rules. The child keeps those before the first
     /// change.
     SplitManifest withRules(KeyspaceId keyspace, Bytes before) {
-        TreeMap<Integer, Bytes> more = new TreeMap<>(rulesBefore);
-        more.putIfAbsent(keyspace.value(), before);
-        return new SplitManifest(child, range, peers, at, locks, bornAt, droppedSince, more, phase);
+        if (rulesBefore.containsKey(keyspace.value())) {
+            return this;
+        }
+        TreePMap<Integer, Bytes> more = persistent(rulesBefore).plus(keyspace.value(), before);
+        return new SplitManifest(child, range, peers, at, locks, bornAt, toggledDrops, more, phase);
     }
 
     /// Returns the mutation that stores this manifest.
@@ -165,9 +166,9 @@ public record SplitManifest(
             value.text(peer.replica().toString()).text(peer.raftAddress());
         }
         if (!isFirst) {
-            value.varint(droppedSince.size());
+            value.varint(toggledDrops.size());
         }
-        droppedSince.forEach(value::varint);
+        toggledDrops.forEach(value::varint);
         if (!isFirst) {
             value.varint(rulesBefore.size());
             rulesBefore.forEach((keyspace, rules) ->

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// A table's streams and their shards, as replicated in a partition's log. Shards open and close
@@ -217,8 +218,13 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
                         Math.max(left.hybridTime(), right.hybridTime()));
     }
 
+    /// Ignores rules that a split left behind, whose trim point says nothing about the table.
     private static TableStreams known(PartitionState state, KeyspaceId table) {
-        return state.tables().rules(table).map(TableRules::streams).orElse(NONE);
+        return state.tables()
+                .rules(table)
+                .filter(_ -> state.overlaps(table))
+                .map(TableRules::streams)
+                .orElse(NONE);
     }
 
     /// Returns only the shards of the partition's own range, because it may be stale about the
@@ -248,9 +254,26 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
     ///
     /// @param nowMs the cluster time
     public long horizon(long nowMs) {
-        long hours = all.stream().mapToLong(StreamRule::retentionHours).max().orElse(0);
-        long keptMs = nowMs - Duration.ofHours(hours).plus(GRACE).toMillis();
+        long keptMs = nowMs - lifetimeMs();
         return HybridTime.ofMillis(keptMs - Math.floorMod(keptMs, STEP.toMillis()));
+    }
+
+    /// Returns the first cluster time at which the horizon is above a version.
+    public long expiryMs(long version) {
+        return (HybridTime.millis(version) / STEP.toMillis() + 1) * STEP.toMillis() + lifetimeMs();
+    }
+
+    private long lifetimeMs() {
+        long hours = all.stream().mapToLong(StreamRule::retentionHours).max().orElse(0);
+        return Duration.ofHours(hours).plus(GRACE).toMillis();
+    }
+
+    /// Returns the versions at which shards were closed.
+    public LongStream closings() {
+        return all.stream()
+                .flatMap(rule -> rule.shards().stream())
+                .filter(shard -> !shard.isOpen())
+                .mapToLong(ShardSpan::closed);
     }
 
     /// Returns the mutations that advance the trim point. The last change before the horizon is

@@ -219,6 +219,7 @@ public final class MergeWork {
                     new MergedRecords(task.right().range(), seal(), left.store(), this::mergeIn);
             MergedRecords.Copy copy = take(merged, /* ahead= */ true);
             if (!copy.isSealed()) {
+
                 steps.reached(Step.COPIED, left.partition());
                 requireMergedIn();
                 sealedNanos = System.nanoTime();
@@ -231,6 +232,14 @@ public final class MergeWork {
                 throw new IOException("unexpected neighbour snapshot: " + right);
             }
             return right;
+        }
+
+        /// Otherwise the neighbour would be sealed for a last entry that is too large for the log.
+        private void requireFewTables(PartitionState right) throws TooLargeException {
+            if (!Merges.fitsOneEntry(left.state(), right)) {
+                throw new TooLargeException(
+                        "the rules of its tables do not fit into one log entry");
+            }
         }
 
         private Sealed seal() {
@@ -250,6 +259,7 @@ public final class MergeWork {
                     incoming);
             incoming.finished();
             copy.commit();
+            requireFewTables(copy.state());
             return copy;
         }
 

@@ -10,6 +10,7 @@ import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.bulk.LogTrims;
 import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.maintenance.ForeignTables;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.store.Mutation;
@@ -55,6 +56,7 @@ public record RecoverySeed(
     }
 
     private PartitionStore seed(PartitionStore store, long nowMs) {
+        store.write(ForeignTables.restore(state(store)));
         PartitionState old = state(store);
         KeyRange range = partition.range();
         long version = Math.max(old.hybridTime(), HybridTime.ofMillis(nowMs));

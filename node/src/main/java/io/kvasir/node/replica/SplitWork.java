@@ -9,6 +9,7 @@ import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.SplitManifest.Phase;
 import io.kvasir.node.partition.format.KeyRanges;
+import io.kvasir.node.partition.maintenance.StrayEntries;
 import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.replica.SplitSteps.Step;
 import io.kvasir.node.store.CorruptionException;
@@ -133,6 +134,7 @@ final class SplitWork {
         // The parent's files are this store's too: without this it is as large until all of them
         // have been compacted.
         KeyRanges.beyond(found.range()).forEach(each -> store.reclaim(Splits.items(each)));
+        StrayEntries.ofForeignTables(found.range()).forEach(store::reclaim);
         steps.reached(Step.SEEDED, parent.partition());
         found(parent, store, found.peers());
         LOG.info(

@@ -99,11 +99,12 @@ final class FeedBarrier {
                         Math.min(WAIT_NANOS_MAX, caller.timeLeftNanos() / 2))
                 .thenApplyAsync(
                         shown -> {
-                            // After a split, the feed may have missed records that were deleted here.
-access.requireUnchanged(replica, request.getPartition(), items);
-if (!shown && !replica.leadership().ready()) {
-throw new RejectedException(StorageErrors.notLeader(replica));
-}
+                            // After a split, the feed may have missed records that were deleted
+                            // here.
+                            access.requireUnchanged(replica, request.getPartition(), items);
+                            if (!shown && !replica.leadership().ready()) {
+                                throw new RejectedException(StorageErrors.notLeader(replica));
+                            }
                             return PassFeedResponse.newBuilder()
                                     .setPassed(shown)
                                     .setVersion(requested)
@@ -111,6 +112,4 @@ throw new RejectedException(StorageErrors.notLeader(replica));
                         },
                         caller.thread());
     }
-
-    
 }

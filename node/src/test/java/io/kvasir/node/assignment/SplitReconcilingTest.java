@@ -12,12 +12,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.SplitManifest.Phase;
+import io.kvasir.node.partition.TableRules;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicaStatus.Role;
@@ -127,6 +129,34 @@ class SplitReconcilingTest {
         assertThat(plan(List.of(wanted), held(state, following())))
                 .containsExactly(new Action.Remove(PARENT));
         assertThat(reconciler.plan(map(List.of(wanted)), AGE, new LinkedHashMap<>())).isEmpty();
+    }
+
+    @Test
+    void assignmentFromBeforeASplitBringsNoForeignTableBack() {
+        SequencedMap<KeyspaceId, TableRules> rules = new LinkedHashMap<>();
+        rules.put(new KeyspaceId(-1), new TableRules(1, Optional.empty()));
+        Desired stale =
+                new Desired(
+                        new Partition(
+                                PARENT,
+                                Epoch.FIRST,
+                                KeyRange.ALL,
+                                List.of(A, B, C),
+                                Optional.empty()),
+                        false,
+                        Optional.empty(),
+                        List.of(A, B, C),
+                        List.of(new KeyspaceId(-2)),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        /* released= */ false,
+                        rules);
+        PartitionState whole = PartitionState.initial(PARENT, Epoch.FIRST, KeyRange.ALL);
+        assertThat(plan(List.of(stale), held(whole, leading(10, 10)))).hasSize(2);
+        assertThat(plan(List.of(stale), held(whole.in(Epoch.FIRST.next(), LEFT), leading(10, 10))))
+                .isEmpty();
     }
 
     private List<Action> plan(

@@ -226,7 +226,7 @@ class StoredFormatsTest {
                 first.mutation(),
                 "0173706c69742f0000000000000007",
                 "75cae8ab0101070780000001aabbcc00020901010f6e312e30303030303030303030303106686f73743a3105");
-        SplitManifest later = first.withRules(TABLE, Bytes.ofHex("0102")).dropped(6);
+        SplitManifest later = first.withRules(TABLE, Bytes.ofHex("0102")).withToggledDrop(6);
         Mutation.Put stored = (Mutation.Put) later.mutation();
         assertPut(
                 stored,

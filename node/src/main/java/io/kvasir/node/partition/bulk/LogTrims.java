@@ -32,8 +32,7 @@ public final class LogTrims {
         if (log == null) {
             return 0;
         }
-        long retentionMs = Duration.ofSeconds(log.getRetentionSeconds()).toMillis();
-        long keptMs = nowMs - retentionMs - nowMs % Math.max(1, retentionMs / STEPS);
+        long keptMs = nowMs - retentionMs(log) - nowMs % stepMs(log);
         long horizon = Math.min(HybridTime.ofMillis(keptMs), state.hybridTime());
         long[] last = {0};
         if (log.getSince() < horizon) {
@@ -47,6 +46,19 @@ public final class LogTrims {
                     });
         }
         return last[0];
+    }
+
+    /// Returns a cluster time from which a change is [#due].
+    public static long expiryMs(LogRule log, long version) {
+        return ((HybridTime.millis(version) + retentionMs(log)) / stepMs(log) + 1) * stepMs(log);
+    }
+
+    private static long retentionMs(LogRule log) {
+        return Duration.ofSeconds(log.getRetentionSeconds()).toMillis();
+    }
+
+    private static long stepMs(LogRule log) {
+        return Math.max(1, retentionMs(log) / STEPS);
     }
 
     /// Lets the replicas delete the changes up to a version. Must be proposed as an exclusive
@@ -71,7 +83,7 @@ public final class LogTrims {
     /// proposed as an exclusive entry.
     public static List<Mutation> discard(PartitionState state, KeyspaceId table, long version) {
         TableRules rules = state.tables().rules(table).orElse(null);
-        if (rules == null || state.isDropped(table)) {
+        if (rules == null || state.isDropped(table) || !state.overlaps(table)) {
             return List.of();
         }
         long first = Math.min(version, state.hybridTime());

@@ -3,9 +3,11 @@ package io.kvasir.node.partition.format;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /// Calculations on ranges of global keys.
 public final class KeyRanges {
@@ -22,6 +24,31 @@ public final class KeyRanges {
             others.add(new KeyRange(end, null));
         }
         return others;
+    }
+
+    /// Returns the keys of all tables that have no key in a range.
+    public static List<KeyRange> foreignTables(KeyRange range) {
+        Bytes start = range.start();
+        Bytes end = range.end();
+        return beyond(
+                new KeyRange(
+                        cutsTable(start) ? start.first(GlobalKey.KEYSPACE_BYTES) : start,
+                        end != null && cutsTable(end)
+                                ? end.first(GlobalKey.KEYSPACE_BYTES).prefixEnd()
+                                : end));
+    }
+
+    /// Returns the tables, at most two, that have keys both inside and outside a range.
+    public static List<KeyspaceId> sharedTables(KeyRange range) {
+        return Stream.concat(Stream.of(range.start()), Stream.ofNullable(range.end()))
+                .filter(KeyRanges::cutsTable)
+                .map(GlobalKey::keyspaceOf)
+                .distinct()
+                .toList();
+    }
+
+    private static boolean cutsTable(Bytes boundary) {
+        return boundary.length() > GlobalKey.KEYSPACE_BYTES;
     }
 
     /// Estimates the share, 0 to 1, of a table's bytes in `range` that lies at or after the split

@@ -20,6 +20,7 @@ import io.kvasir.node.partition.evaluation.FeedEvaluator;
 import io.kvasir.node.partition.format.RangeData;
 import io.kvasir.node.partition.format.TokenKey;
 import io.kvasir.node.partition.index.IndexFeeds;
+import io.kvasir.node.partition.log.EntryBuilder;
 import io.kvasir.node.partition.maintenance.StrayEntries;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.store.Mutation;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 /// epoch, so only one of the two takes effect. Each method returns no mutations if its step no
 /// longer applies.
 public final class Merges {
+    /// Leaves room in an entry of 4 MB for the rest of the commit.
+    private static final int TABLES_BYTES_MAX = 4_000_000;
+
     private Merges() {}
 
     /// Seals the right partition, freezing its data. This is its last entry unless the merge is
@@ -137,6 +141,12 @@ public final class Merges {
         return mutations;
     }
 
+    /// Whether the entry that commits the merge can carry the metadata of the neighbour's tables.
+    public static boolean fitsOneEntry(PartitionState left, PartitionState right) {
+        EntryBuilder entry = new EntryBuilder(TABLES_BYTES_MAX, TABLES_BYTES_MAX);
+        return entry.tryAdd(dropped(left, right), 0) && entry.tryAdd(rules(left, right), 0);
+    }
+
     /// The merged partition must hold nothing of a keyspace that either side has dropped. If the
     /// left side has yet to drop its part, it is told to again.
     private static List<Mutation> dropped(PartitionState left, PartitionState right) {
@@ -150,8 +160,7 @@ public final class Merges {
         }
         for (int each : right.droppedKeyspaces()) {
             KeyspaceId keyspace = new KeyspaceId(each);
-            boolean here = left.range().overlaps(GlobalKey.keyspaceRange(keyspace));
-            if (!here && !left.isDropped(keyspace)) {
+            if (right.overlaps(keyspace) && !left.overlaps(keyspace) && !left.isDropped(keyspace)) {
                 mutations.add(PartitionState.droppedMutation(keyspace));
             }
         }
@@ -166,6 +175,9 @@ public final class Merges {
         List<Mutation> mutations = new ArrayList<>();
         for (int each : keyspaces) {
             KeyspaceId keyspace = new KeyspaceId(each);
+            if (!left.overlaps(keyspace) && !right.overlaps(keyspace)) {
+                continue;
+            }
             Optional<TableRules> here = left.tables().rules(keyspace);
             TableRules later =
                     Stream.concat(here.stream(), right.tables().rules(keyspace).stream())
@@ -205,12 +217,12 @@ public final class Merges {
     }
 
     private static boolean lacksPointers(PartitionState state, KeyspaceId table) {
-        return state.range().overlaps(GlobalKey.keyspaceRange(table))
+        return state.overlaps(table)
                 && state.tables().rules(table).map(TableRules::lacksPointers).orElse(true);
     }
 
     private static boolean isIndexed(PartitionState state, KeyspaceId keyspace, TableRules rules) {
-        if (!state.range().overlaps(GlobalKey.keyspaceRange(keyspace))) {
+        if (!state.overlaps(keyspace)) {
             return true;
         }
         Optional<TtlRule> known = state.tables().ttlRule(keyspace);

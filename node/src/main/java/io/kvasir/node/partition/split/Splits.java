@@ -135,8 +135,13 @@ public final class Splits {
         for (SplitManifest other : parent.splits().values()) {
             mutations.add(new Mutation.Delete(PartitionState.splitKey(other.child())));
         }
-        for (int keyspace : manifest.droppedSince()) {
-            mutations.add(new Mutation.Delete(PartitionState.droppedKey(new KeyspaceId(keyspace))));
+        PartitionState child = parent.child(manifest);
+        for (int each : manifest.toggledDrops()) {
+            KeyspaceId keyspace = new KeyspaceId(each);
+            mutations.add(
+                    child.isDropped(keyspace)
+                            ? PartitionState.droppedMutation(keyspace)
+                            : new Mutation.Delete(PartitionState.droppedKey(keyspace)));
         }
         manifest.rulesBefore()
                 .forEach((keyspace, rules) -> {
@@ -146,12 +151,13 @@ public final class Splits {
                                     ? new Mutation.Delete(key)
                                     : new Mutation.Put(key, rules));
                 });
+        StrayEntries.ofForeignTables(manifest.range())
+                .forEach(place -> mutations.add(RangeData.deletion(place)));
         // Later change records of the parent would move a reader past the child's own changes.
         if (manifest.bornAt() != 0) {
             Bytes later = ChangeRecord.position(manifest.bornAt() + 1, Bytes.EMPTY);
-            for (int keyspace : parent.tables().rules().keySet()) {
-                mutations.add(
-                        RangeData.deletion(ChangeRecord.ofTable(new KeyspaceId(keyspace), later)));
+            for (KeyspaceId table : KeyRanges.sharedTables(manifest.range())) {
+                mutations.add(RangeData.deletion(ChangeRecord.ofTable(table, later)));
             }
         }
         mutations.add(new Mutation.Delete(TtlSweep.KEY));
@@ -162,7 +168,7 @@ public final class Splits {
         mutations.add(RangeData.deletion(Space.FEED.all()));
         mutations.addAll(StrayEntries.left(parent.tables()));
         mutations.add(new Mutation.Delete(PartitionState.MERGE));
-        PartitionState child = parent.child(manifest);
+
         mutations.add(child.descriptorMutation());
         mutations.add(child.appliedMutation());
         return mutations;

@@ -23,7 +23,7 @@ public final class Reclaimer implements Compactor, AutoCloseable {
 
     private static final long SNAPSHOT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-private final RocksNodeStore stores;
+    private final RocksNodeStore stores;
     private final CompactRangeOptions options = new CompactRangeOptions().setAllowWriteStall(true);
 
     public Reclaimer(RocksNodeStore stores) {
@@ -54,43 +54,45 @@ private final RocksNodeStore stores;
             stores.reclaiming = true;
             stores.limitCompactions();
             return isCompacted(store, KeyRange.ALL);
-} finally {
-stores.reclaiming = false;
-}
-}
+        } finally {
+            stores.reclaiming = false;
+        }
+    }
 
-/// First waits for the readers of earlier snapshots, in any partition, for which RocksDB would
-/// keep the deleted records.
-@Override
-public synchronized boolean compact(PartitionId partition, KeyRange range) {
-if (!options.isOwningHandle()) {
-return false;
-}
-long deleted = stores.rocks().getLatestSequenceNumber();
-while (!options.canceled() && hasSnapshotBefore(deleted)) {
-LockSupport.parkNanos(SNAPSHOT_POLL_NANOS);
-}
-return stores.stores().stream().anyMatch(store -> store.partition().equals(partition) && isCompacted(store, range));
-}
+    /// First waits for the readers of earlier snapshots, in any partition, for which RocksDB would
+    /// keep the deleted records.
+    @Override
+    public synchronized boolean compact(PartitionId partition, KeyRange range) {
+        if (!options.isOwningHandle()) {
+            return false;
+        }
+        long deleted = stores.rocks().getLatestSequenceNumber();
+        while (!options.canceled() && hasSnapshotBefore(deleted)) {
+            LockSupport.parkNanos(SNAPSHOT_POLL_NANOS);
+        }
+        return stores.stores().stream()
+                .anyMatch(
+                        store -> store.partition().equals(partition) && isCompacted(store, range));
+    }
 
-private boolean hasSnapshotBefore(long sequence) {
-try {
-long oldest = stores.rocks().getLongProperty("rocksdb.oldest-snapshot-sequence");
-return oldest != 0 && oldest < sequence;
-} catch (RocksDBException e) {
-throw new StoreException("cannot find the oldest snapshot", e);
-}
-}
+    private boolean hasSnapshotBefore(long sequence) {
+        try {
+            long oldest = stores.rocks().getLongProperty("rocksdb.oldest-snapshot-sequence");
+            return oldest != 0 && oldest < sequence;
+        } catch (RocksDBException e) {
+            throw new StoreException("cannot find the oldest snapshot", e);
+        }
+    }
 
-private boolean isCompacted(RocksPartitionStore store, KeyRange range) {
-try {
-return store.compact(range, options, LEVEL_0_FILES_MAX);
-} catch (RocksDBException | StoreClosedException | IllegalArgumentException e) {
-// RocksJava throws the last for a compaction that does not fit on the disk.
-LOG.debug("partition {} was not compacted", store.partition(), e);
-return false;
-}
-}
+    private boolean isCompacted(RocksPartitionStore store, KeyRange range) {
+        try {
+            return store.compact(range, options, LEVEL_0_FILES_MAX);
+        } catch (RocksDBException | StoreClosedException | IllegalArgumentException e) {
+            // RocksJava throws the last for a compaction that does not fit on the disk.
+            LOG.debug("partition {} was not compacted", store.partition(), e);
+            return false;
+        }
+    }
 
     /// Cancels the running compaction, and waits for it.
     @Override

@@ -377,7 +377,8 @@ final class RocksPartitionStore implements PartitionStore {
     /// Flushes the store and merges its levels in a range, which drops the deleted records.
     ///
     /// @return false, with no effect, if level 0 has too many files, or one file is corrupt
-    boolean compact(KeyRange range, CompactRangeOptions options, int level0FilesMax) throws RocksDBException {
+    boolean compact(KeyRange range, CompactRangeOptions options, int level0FilesMax)
+            throws RocksDBException {
         Generation generation = acquire();
         try {
             String files = database.getProperty(generation.handle(), "rocksdb.num-files-at-level0");
@@ -385,7 +386,11 @@ final class RocksPartitionStore implements PartitionStore {
                 return false;
             }
             Bytes end = range.end();
-database.compactRange(generation.handle(), range.start().isEmpty() ? null : range.start().array(), end == null ? null : end.array(), options);
+            database.compactRange(
+                    generation.handle(),
+                    range.start().isEmpty() ? null : range.start().array(),
+                    end == null ? null : end.array(),
+                    options);
             return true;
         } finally {
             generation.release();
