@@ -1,5 +1,6 @@
 package io.kvasir.node.app;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
@@ -30,6 +31,7 @@ import io.kvasir.node.service.RequestMetrics;
 import io.kvasir.node.service.SlowRequestWatch;
 import io.kvasir.node.service.StorageService;
 import io.kvasir.node.service.TransferService;
+import io.kvasir.node.store.Compactor;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.cache.CachedNodeStore;
 import io.kvasir.node.store.cache.ItemCache;
@@ -253,6 +255,13 @@ public final class StorageNode implements AutoCloseable {
         disk.bind(registry);
         diskMonitor.bind(registry);
         diskMonitor.start(threads, parts, new Reclaimer(rocks));
+        Reclaimer strays = new Reclaimer(rocks);
+        Compactor compactor =
+                (partition, range) -> diskMonitor.mayFlush() && strays.compact(partition, range);
+        threads.every(
+                threads.loop("stray-sweep-"), CHANGE_SWEEPS, () -> replicas.sweepStrays(compactor));
+        // Closed before its loop, which would wait for a compaction.
+        parts.add(strays);
     }
 
     private void serve() {
@@ -546,8 +555,12 @@ public final class StorageNode implements AutoCloseable {
         ScheduledExecutorService sweeps = threads.loop("token-sweep-");
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepTokens);
         threads.every(sweeps, TOKEN_SWEEPS, replicas::sweepRetention);
-        threads.every(threads.loop("stray-sweep-"), TOKEN_SWEEPS, replicas::sweepStrays);
-        ChangeLogQuota quota = new ChangeLogQuota(replicas, this::changeLogBytesMax, leaders::trim);
+        ChangeLogQuota quota =
+                new ChangeLogQuota(
+                        replicas.all(),
+                        this::changeLogBytesMax,
+                        () -> diskMonitor.pressure() != DiskPressure.NONE,
+                        leaders::trim);
         new NodeMetrics(registry, replicas).bind(indexes, clusterClock, probes, quota);
         ScheduledExecutorService changes = threads.loop("change-sweep-");
         threads.every(changes, CHANGE_SWEEPS, quota::sweep);

@@ -9,12 +9,12 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
-import io.kvasir.node.partition.bulk.LogTrims;
+import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.bulk.Tombstones;
-import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.runtime.time.DueQueue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,12 +22,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A sweeper that has leaders trim change logs and delete obsolete tombstones. Blocks on disk I/O.
+/// A sweeper that has leaders delete the obsolete tombstones of global tables. Blocks on disk I/O.
 final class BulkSweeps {
     private static final int TOMBSTONES_PER_BATCH_MAX = 10_000;
     private static final int BATCHES_PER_SWEEP_MAX = 32;
 
-    private final Map<PartitionId, Map<Integer, Pass>> passes = new ConcurrentHashMap<>();
+    private static final SweepTrigger TRIGGER = SweepTrigger.onRules();
+
+    private final Map<PartitionId, Map<KeyspaceId, Pass>> passes = new ConcurrentHashMap<>();
 
     private final BackgroundPacer pacer;
 
@@ -44,45 +46,32 @@ final class BulkSweeps {
         passes.remove(partition);
     }
 
-    /// @param nowMs a lower bound of the cluster time; 0 if unknown
-    void sweep(Replica leader, long nowMs) {
-        PartitionState state = leader.state();
-        Map<Integer, Pass> known = passes.computeIfAbsent(leader.partition(), _ -> new HashMap<>());
-        known.keySet().retainAll(state.tables().rules().keySet());
-        state.tables()
-                .rules()
-                .forEach((keyspace, rules) -> {
-                    KeyspaceId table = new KeyspaceId(keyspace);
-                    trim(leader, table, nowMs);
-                    Pass pass = known.get(keyspace);
-                    if (pass == null
-                            || !pass.epoch.equals(state.epoch())
-                            || (pass.rest == null && pass.rulesVersion != rules.version())) {
-                        KeyRange owned = state.range().intersection(GlobalKey.keyspaceRange(table));
-                        pass =
-                                new Pass(
-                                        state.epoch(),
-                                        rules.version(),
-                                        owned == null ? null : Space.TOMBSTONE.range(owned));
-                    }
-                    known.put(
-                            keyspace,
-                            new Pass(
-                                    pass.epoch,
-                                    pass.rulesVersion,
-                                    sweepTombstones(leader, pass.rest)));
-                });
+    void sweep(Replica leader) {
+        leader.dueTables(TRIGGER)
+                .runDue(
+                        DueQueue.NOW,
+                        table -> sweep(leader, table) ? DueQueue.NEVER : DueQueue.NOW);
     }
 
-    private static void trim(Replica leader, KeyspaceId table, long nowMs) {
-        long due = LogTrims.due(leader.state(), leader.store(), table, nowMs);
-        if (due != 0) {
-            var _ =
-                    leader.proposer()
-                            .submit(
-                                    SystemCommand.exclusive(
-                                            (state, _, _) -> LogTrims.trim(state, table, due)));
+    /// @return whether a pass under the table's current rules is complete
+    private boolean sweep(Replica leader, KeyspaceId table) {
+        PartitionState state = leader.state();
+        Map<KeyspaceId, Pass> known =
+                passes.computeIfAbsent(leader.partition(), _ -> new HashMap<>());
+        Pass pass = known.remove(table);
+        TableRules rules = state.tables().rules(table).orElse(null);
+        KeyRange owned = state.range().intersection(GlobalKey.keyspaceRange(table));
+        if (rules == null || owned == null) {
+            return true;
         }
+        if (pass == null
+                || !pass.epoch.equals(state.epoch())
+                || (pass.rest == null && pass.rulesVersion != rules.version())) {
+            pass = new Pass(state.epoch(), rules.version(), Space.TOMBSTONE.range(owned));
+        }
+        KeyRange rest = sweepTombstones(leader, pass.rest);
+        known.put(table, new Pass(pass.epoch, pass.rulesVersion, rest));
+        return rest == null && pass.rulesVersion == rules.version();
     }
 
     /// @return the store keys that remain, or null

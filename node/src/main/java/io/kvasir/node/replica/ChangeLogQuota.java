@@ -1,21 +1,25 @@
 package io.kvasir.node.replica;
 
-import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.bulk.LogTrims;
 import io.kvasir.node.partition.format.HybridTime;
-import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.proposer.SystemCommand;
+import io.kvasir.node.replica.ChangeLogSizes.Log;
+import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.replication.Leadership;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +39,10 @@ public final class ChangeLogQuota {
     /// On a disk that other data fills, discarding smaller logs than this would not help.
     private static final double DISK_SHARE_MIN = 0.1;
 
-    private final Replicas replicas;
+    private final Collection<Replica> replicas;
+    private final Map<Replica, ChangeLogSizes> measured = new LinkedHashMap<>();
     private final LongUnaryOperator bytesMax;
+    private final BooleanSupplier isDiskShort;
     private final Leaders leaders;
     private final LongAdder trims = new LongAdder();
     private volatile long bytes;
@@ -48,13 +54,14 @@ public final class ChangeLogQuota {
         void trim(NodeId leader, PartitionId partition, KeyspaceId table, long version);
     }
 
-    /// The retained changes of one table in one replica.
-    ///
-    /// @param first the lowest version that is retained
-    private record Log(Replica replica, KeyspaceId table, long first, long bytes) {}
-
+    /// @param replicas a live view of the node's replicas
     /// @param bytesMax returns the limit, given the space that all change records take
-    public ChangeLogQuota(Replicas replicas, LongUnaryOperator bytesMax, Leaders leaders) {
+    public ChangeLogQuota(
+            Collection<Replica> replicas,
+            LongUnaryOperator bytesMax,
+            BooleanSupplier isDiskShort,
+            Leaders leaders) {
+        this.isDiskShort = isDiskShort;
         this.replicas = replicas;
         this.bytesMax = bytesMax;
         this.leaders = leaders;
@@ -83,41 +90,45 @@ public final class ChangeLogQuota {
 
     public void sweep() {
         try {
-            List<Log> logs = new ArrayList<>();
-            long stored = 0;
-            for (Replica replica : replicas.all()) {
-                stored += addLogs(replica, logs);
+            measured.keySet().retainAll(new HashSet<>(replicas));
+            replicas.forEach(replica -> measure(replica, ChangeLogSizes::update));
+            if (total() > limit()) {
+                // Nothing is discarded because of an old measurement.
+                replicas.forEach(replica -> measure(replica, ChangeLogSizes::refresh));
             }
-            List<Long> sizes = logs.stream().map(Log::bytes).toList();
-            bytes = sizes.stream().mapToLong(Long::longValue).sum();
-            long limit = bytesMax.applyAsLong(stored);
+            bytes = total();
+            long limit = limit();
             if (bytes > limit) {
-                long each = largestAllowed(sizes, (long) (TRIMMED_TO * limit));
-                logs.stream().filter(log -> log.bytes > each).forEach(log -> shorten(log, each));
+                List<Log> logs =
+                        measured.values().stream().flatMap(sizes -> sizes.logs().stream()).toList();
+                long each =
+                        largestAllowed(
+                                logs.stream().map(Log::bytes).toList(),
+                                (long) (TRIMMED_TO * limit));
+                logs.stream().filter(log -> log.bytes() > each).forEach(log -> shorten(log, each));
             }
         } catch (StoreClosedException e) {
             LOG.debug("a replica was removed while change logs were measured");
         }
     }
 
-    /// @return the space of all of the replica's change records
-    private static long addLogs(Replica replica, List<Log> logs) {
-        long stored = 0;
-        for (var each : replica.state().tables().rules().entrySet()) {
-            KeyspaceId table = new KeyspaceId(each.getKey());
-            OptionalLong first = LogTrims.firstRetained(each.getValue());
-            if (first.isPresent()) {
-                long size = bytesFrom(replica, table, first.getAsLong());
-                logs.add(new Log(replica, table, first.getAsLong(), size));
-                stored += bytesFrom(replica, table, 0);
-            }
-        }
-        return stored;
+    private long limit() {
+        return bytesMax.applyAsLong(
+                measured.values().stream().mapToLong(ChangeLogSizes::storedBytes).sum());
     }
 
-    private static long bytesFrom(Replica replica, KeyspaceId table, long version) {
-        Bytes position = ChangeRecord.position(version, Bytes.EMPTY);
-        return replica.store().storedBytes(ChangeRecord.ofTable(table, position));
+    private long total() {
+        return measured.values().stream().mapToLong(ChangeLogSizes::bytes).sum();
+    }
+
+    private void measure(Replica replica, Consumer<ChangeLogSizes> how) {
+        try {
+            how.accept(
+                    measured.computeIfAbsent(
+                            replica, _ -> new ChangeLogSizes(replica, isDiskShort)));
+        } catch (CorruptionException e) {
+            replica.quarantine(e);
+        }
     }
 
     /// The size to which larger logs must shrink, so that all fit in `total` (max-min fairness).
@@ -135,12 +146,12 @@ public final class ChangeLogQuota {
     }
 
     private void shorten(Log log, long allowedBytes) {
-        Replica replica = log.replica;
-        long tooEarly = log.first;
+        Replica replica = log.replica();
+        long tooEarly = log.first();
         long version = replica.state().hybridTime();
         while (version - tooEarly > 1) {
             long middle = tooEarly + (version - tooEarly) / 2;
-            if (bytesFrom(replica, log.table, middle) > allowedBytes) {
+            if (log.bytesFrom(middle) > allowedBytes) {
                 tooEarly = middle;
             } else {
                 version = middle;
@@ -150,16 +161,17 @@ public final class ChangeLogQuota {
                 "partition {}: the changes of keyspace {} take {} bytes, and change-logs-max leaves"
                         + " them {}; those before {} are discarded",
                 replica.partition(),
-                log.table,
-                log.bytes,
+                log.table(),
+                log.bytes(),
                 allowedBytes,
                 Instant.ofEpochMilli(HybridTime.millis(version)));
         trims.increment();
         Leadership leadership = replica.leadership();
         if (leadership.ready()) {
-            var _ = trim(replica, log.table, version);
+            var _ = trim(replica, log.table(), version);
         } else if (leadership.leader().isPresent()) {
-            leaders.trim(leadership.leader().get().node(), replica.partition(), log.table, version);
+            leaders.trim(
+                    leadership.leader().get().node(), replica.partition(), log.table(), version);
         }
     }
 

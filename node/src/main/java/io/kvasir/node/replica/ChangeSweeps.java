@@ -2,35 +2,44 @@ package io.kvasir.node.replica;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.index.IndexFeeds;
 import io.kvasir.node.partition.maintenance.StrayEntries;
-import io.kvasir.node.store.StoreReader.Direction;
-import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.runtime.time.DueQueue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A sweeper that range-deletes the change records which all indexes have consumed. Blocks on disk
-/// I/O.
+/// A sweeper that range-deletes the change records which no index, stream or log needs any more.
+/// Only a change of a table's rules releases any. Blocks on disk I/O.
 final class ChangeSweeps {
+    private static final SweepTrigger TRIGGER = SweepTrigger.onRules();
+
     private final Map<PartitionId, Swept> swept = new ConcurrentHashMap<>();
 
-    /// @param ends the end of the deleted records, by the start key of a table's records
-    private record Swept(Epoch epoch, Map<Bytes, Bytes> ends) {}
+    /// @param ends the end of each table's deleted records
+    private record Swept(Epoch epoch, Map<KeyspaceId, Bytes> ends) {}
 
     void forget(PartitionId partition) {
         swept.remove(partition);
     }
 
     void sweep(Replica replica) {
-        PartitionState state = replica.state();
-        if (state.tables().rules().isEmpty() || !StrayEntries.mayGo(state)) {
-            return;
+        if (StrayEntries.mayGo(replica.state())) {
+            replica.dueTables(TRIGGER)
+                    .runDue(
+                            DueQueue.NOW,
+                            table -> sweep(replica, table) ? DueQueue.NEVER : DueQueue.NOW);
         }
+    }
+
+    /// @return whether the table is done
+    private boolean sweep(Replica replica, KeyspaceId table) {
+        PartitionState state = replica.state();
         Swept known =
                 swept.compute(
                         replica.partition(),
@@ -38,32 +47,24 @@ final class ChangeSweeps {
                                 before != null && before.epoch.equals(state.epoch())
                                         ? before
                                         : new Swept(state.epoch(), new HashMap<>()));
-        for (KeyRange removedRange : IndexFeeds.consumed(state)) {
-            // Not from the beginning: it would go through all that was removed before.
-            Bytes end = Objects.requireNonNull(removedRange.end());
-            Bytes before = known.ends.getOrDefault(removedRange.start(), removedRange.start());
-            // A new index has consumed nothing yet.
-            Bytes from = before.compareTo(end) > 0 ? removedRange.start() : before;
-            if (from.compareTo(end) < 0) {
-                KeyRange rest = new KeyRange(from, end);
-                if (!holdsAny(replica, rest) || replica.removeDelivered(rest)) {
-                    known.ends.put(removedRange.start(), end);
-                }
-            }
+        KeyRange consumed = IndexFeeds.consumed(state, table).orElse(null);
+        if (consumed == null || !state.overlaps(table)) {
+            known.ends.remove(table);
+            return true;
         }
-    }
-
-    private static boolean holdsAny(Replica replica, KeyRange range) {
-        boolean[] any = {false};
-        replica.store()
-                .scan(
-                        range,
-                        Direction.FORWARD,
-                        Tier.DISK,
-                        (_, _) -> {
-                            any[0] = true;
-                            return false;
-                        });
-        return any[0];
+        // Not from the beginning: it would go through all that was removed before.
+        Bytes end = Objects.requireNonNull(consumed.end());
+        Bytes before = known.ends.getOrDefault(table, consumed.start());
+        // A new index has consumed nothing yet.
+        Bytes from = before.compareTo(end) > 0 ? consumed.start() : before;
+        if (from.compareTo(end) < 0) {
+            KeyRange rest = new KeyRange(from, end);
+            if (StoreKeys.first(replica.store(), rest).isPresent()
+                    && !replica.removeDelivered(table, rest)) {
+                return false;
+            }
+            known.ends.put(table, end);
+        }
+        return true;
     }
 }

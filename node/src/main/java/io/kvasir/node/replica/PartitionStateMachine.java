@@ -2,8 +2,9 @@ package io.kvasir.node.replica;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
-import io.kvasir.model.partition.Epoch;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.partition.Descriptor;
 import io.kvasir.node.partition.LastDeletes;
 import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.PartitionState;
@@ -210,13 +211,13 @@ final class PartitionStateMachine implements StateMachine {
 
     /// Deletes leftover records locally, without replication.
     ///
-    /// @param epoch the epoch in which they were found
+    /// @param found the partition as it was when they were found
     /// @return false, deleting nothing, if the partition has changed since
-    boolean removeStrays(List<Bytes> keys, Epoch epoch) {
+    boolean removeStrays(List<Mutation> mutations, Descriptor found) {
         synchronized (writing) {
-            boolean may = state.epoch().equals(epoch) && StrayEntries.mayGo(state);
+            boolean may = state.descriptor().equals(found) && StrayEntries.mayGo(state);
             if (may) {
-                store.write(keys.stream().<Mutation>map(Mutation.Delete::new).toList());
+                store.write(mutations);
             }
             return may;
         }
@@ -227,12 +228,10 @@ final class PartitionStateMachine implements StateMachine {
     /// after a crash are never read and are deleted again.
     ///
     /// @return false, deleting nothing, if any record in the range is still needed
-    boolean removeDelivered(KeyRange range) {
+    boolean removeDelivered(KeyspaceId table, KeyRange range) {
         synchronized (writing) {
             Optional<KeyRange> removedRange =
-                    IndexFeeds.consumed(state).stream()
-                            .filter(each -> each.contains(range))
-                            .findAny();
+                    IndexFeeds.consumed(state, table).filter(each -> each.contains(range));
             if (removedRange.isEmpty() || !StrayEntries.mayGo(state)) {
                 return false;
             }
@@ -368,6 +367,8 @@ final class PartitionStateMachine implements StateMachine {
                                     + installed);
                 }
                 finishClearing(store, installed);
+                // Snapshots omit strays.
+                store.write(List.of(StrayEntries.cleaned(installed.descriptor())));
                 state = installed;
                 visibleDeletes = installed.lastDeletes();
                 applied.set(installed.applied().index());

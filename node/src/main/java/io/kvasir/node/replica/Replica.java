@@ -4,9 +4,9 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
-import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.node.partition.Descriptor;
 import io.kvasir.node.partition.LastDeletes;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.SplitManifest;
@@ -16,6 +16,7 @@ import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.proposer.LedPartition;
 import io.kvasir.node.proposer.Proposer;
 import io.kvasir.node.store.CorruptionException;
+import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreClosedException;
@@ -113,13 +114,13 @@ public final class Replica implements LedPartition {
     }
 
     /// Deletes leftover records locally, unless the epoch has changed.
-    boolean removeStrays(List<Bytes> keys, Epoch epoch) {
-        return machine.removeStrays(keys, epoch);
+    boolean removeStrays(List<Mutation> mutations, Descriptor found) {
+        return machine.removeStrays(mutations, found);
     }
 
     /// Deletes change records, unless an index still needs one of them.
-    boolean removeDelivered(KeyRange range) {
-        return machine.removeDelivered(range);
+    boolean removeDelivered(KeyspaceId table, KeyRange range) {
+        return machine.removeDelivered(table, range);
     }
 
     void onSplit(Runnable listener) {

@@ -16,6 +16,7 @@ import io.kvasir.node.proposer.Proposer;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.ProposerMetrics;
 import io.kvasir.node.replica.MoveSteps.Step;
+import io.kvasir.node.store.Compactor;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.PartitionStore;
@@ -75,7 +76,7 @@ public final class Replicas {
     private final TokenSweeps tokenSweeps;
     private final TtlSweeps ttlSweeps;
     private final ChangeSweeps changeSweeps = new ChangeSweeps();
-    private final StreamTrims streamTrims = new StreamTrims();
+    private final StraySweeps straySweeps;
     private final BulkSweeps bulkSweeps;
     private final CountSweeps countSweeps;
     private final ConditionWaiters childAwaited = new ConditionWaiters();
@@ -121,6 +122,7 @@ public final class Replicas {
         this.splits = splits;
         this.pacer = new BackgroundPacer(clock.nanos(), clock.timers());
         this.tokenSweeps = new TokenSweeps(pacer);
+        this.straySweeps = new StraySweeps(pacer);
         this.bulkSweeps = new BulkSweeps(pacer);
         this.ttlSweeps = new TtlSweeps(expiry, pacer);
         this.countSweeps =
@@ -410,7 +412,7 @@ public final class Replicas {
         running.remove(partition);
         tokenSweeps.forget(partition);
         changeSweeps.forget(partition);
-        streamTrims.forget(partition);
+        straySweeps.forget(partition);
         bulkSweeps.forget(partition);
         ttlSweeps.forget(partition);
         server.remove(group(partition));
@@ -510,19 +512,32 @@ public final class Replicas {
         sweep(replica -> replica.leadership().ready(), countSweeps::sweep);
     }
 
-    /// Deletes split leftovers. Blocks on disk I/O, for minutes after a large split.
+    /// Deletes split leftovers from stores that need no compaction.
     public void sweepStrays() {
-        sweep(replica -> true, replica -> StraySweeps.sweep(replica, pacer));
+        sweepStrays(Compactor.NONE);
     }
 
-    /// Deletes obsolete tombstones, and ends the retention of changes. Blocks on disk I/O.
+    /// Deletes split leftovers, in turns. Blocks on disk I/O, for minutes after a large split.
+    public void sweepStrays(Compactor compactor) {
+        boolean[] more = {true};
+        while (more[0]) {
+            more[0] = false;
+            sweep(_ -> true, replica -> more[0] |= straySweeps.step(replica, compactor));
+        }
+    }
+
+    /// Deletes obsolete rules and tombstones, and ends the retention of changes. Blocks on disk
+    /// I/O.
     public void sweepRetention() {
+        if (level().has(Level.BULK_JOBS)) {
+            sweep(replica -> replica.leadership().ready(), ForeignTableSweeps::sweep);
+        }
         // Use the conservative TTL clock: changes trimmed by a fast clock cannot be restored.
         long nowMs = TimeUnit.SECONDS.toMillis(clock.ttlSeconds().getAsLong());
         sweep(
                 replica -> replica.leadership().ready(),
-                replica -> streamTrims.sweep(replica, nowMs));
-        sweep(replica -> replica.leadership().ready(), replica -> bulkSweeps.sweep(replica, nowMs));
+                replica -> RetentionTrims.sweep(replica, nowMs));
+        sweep(replica -> replica.leadership().ready(), bulkSweeps::sweep);
     }
 
     /// Deletes the change records that nothing retains. Blocks on disk I/O; single-threaded.

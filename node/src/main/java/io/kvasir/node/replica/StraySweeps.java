@@ -2,60 +2,53 @@ package io.kvasir.node.replica;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.maintenance.StrayEntries;
+import io.kvasir.node.store.Compactor;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.StoreReader.Direction;
-import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/// A sweeper that deletes records referring to items outside the replica's range. Blocks on disk
-/// I/O.
+/// A sweeper that runs a [StrayPass] once in each epoch of a replica. Blocks on disk I/O;
+/// single-threaded.
 final class StraySweeps {
-    private static final int KEYS_PER_WRITE_MAX = 4000;
+    private final Map<PartitionId, StrayPass> passes = new ConcurrentHashMap<>();
+    private final BackgroundPacer pacer;
 
-    private StraySweeps() {}
-
-    static void sweep(Replica replica, BackgroundPacer pacer) {
-        PartitionState state = replica.state();
-        boolean due =
-                !state.tables().rules().isEmpty()
-                        && StrayEntries.mayGo(state)
-                        && replica.store().get(StrayEntries.MARK, Tier.DISK)
-                                instanceof Lookup.Found;
-        if (!due) {
-            return;
-        }
-        boolean isClean = true;
-        for (KeyRange place : StrayEntries.places(state.range())) {
-            isClean = isClean && clean(replica, state, place, pacer.begin(Priority.NORMAL));
-        }
-        if (isClean) {
-            var _ = replica.removeStrays(List.of(StrayEntries.MARK), state.epoch());
-        }
+    StraySweeps(BackgroundPacer pacer) {
+        this.pacer = pacer;
     }
 
-    /// @return false if the partition has changed meanwhile, or the node is stopping
-    private static boolean clean(
-            Replica replica, PartitionState state, KeyRange all, BackgroundPacer.Task task) {
-        KeyRange place = all;
-        List<Bytes> strays;
-        do {
-            strays = found(replica.store(), place, key -> !StrayEntries.isOf(state.range(), key));
-            if (!replica.removeStrays(strays, state.epoch()) || !task.pause()) {
-                return false;
-            }
-            if (!strays.isEmpty()) {
-                place = new KeyRange(strays.getLast(), place.end());
-            }
-        } while (strays.size() == KEYS_PER_WRITE_MAX);
-        return true;
+    void forget(PartitionId partition) {
+        passes.remove(partition);
+    }
+
+    /// @return whether another step can follow at once
+    boolean step(Replica replica, Compactor compactor) {
+        PartitionState state = replica.state();
+        // An empty replica does not know its range yet, and a damaged one is kept for salvage.
+        if (state.applied().index() == 0
+                || replica.quarantine().isPresent()
+                || !StrayEntries.mayGo(state)
+                || StrayEntries.isClean(replica.store(), state)) {
+            forget(replica.partition());
+            return false;
+        }
+        StrayPass pass = passes.get(replica.partition());
+        if (pass == null || !pass.isFor(replica, state)) {
+            pass = new StrayPass(replica, state);
+            passes.put(replica.partition(), pass);
+        }
+        return pass.step(pacer.begin(Priority.NORMAL), compactor);
     }
 
     private static List<Bytes> found(
@@ -69,15 +62,14 @@ final class StraySweeps {
                     if (isStray.test(key)) {
                         found.add(key);
                     }
-                    return found.size() < KEYS_PER_WRITE_MAX;
+                    return found.size() < StrayPass.KEYS_PER_WRITE_MAX;
                 });
         return found;
     }
 
     /// Rarely true, because a sweep has usually run since the last split.
     static boolean mayHoldAny(PartitionStore store, PartitionState state) {
-        return !state.pendingSplits().isEmpty()
-                || store.get(StrayEntries.MARK, Tier.DISK) instanceof Lookup.Found;
+        return !StrayEntries.mayGo(state) || !StrayEntries.isClean(store, state);
     }
 
     /// Clears a neighbour's range before a merge. Leftovers of a split or an earlier attempt would
@@ -88,7 +80,7 @@ final class StraySweeps {
             do {
                 strays = found(store, place, key -> StrayEntries.isOf(neighbour, key));
                 store.write(strays.stream().<Mutation>map(Mutation.Delete::new).toList());
-            } while (strays.size() == KEYS_PER_WRITE_MAX);
+            } while (strays.size() == StrayPass.KEYS_PER_WRITE_MAX);
         }
     }
 }

@@ -326,7 +326,7 @@ class TableStreamsTest {
     }
 
     private List<Long> removable() {
-        List<KeyRange> received = IndexFeeds.consumed(replica.state);
+        Optional<KeyRange> received = IndexFeeds.consumed(replica.state, TABLE);
         return replica.store.keySet().stream()
                 .filter(key -> Space.CHANGE.holds(key))
                 .filter(key -> received.stream().anyMatch(range -> range.contains(key)))

@@ -67,32 +67,26 @@ public final class IndexFeeds {
                 : List.of();
     }
 
-    /// Returns the store key ranges of change records that no index, stream or log needs any more,
-    /// which each replica may delete. Empty during a merge, which brings in the neighbour's
-    /// records.
-    public static List<KeyRange> consumed(PartitionState state) {
-        List<KeyRange> consumed = new ArrayList<>();
-        if (state.merging().orElse(null) instanceof Merging.Receiving) {
-            return consumed;
+    /// Returns the store key range of a table's change records that no index, stream or log needs
+    /// any more, which each replica may delete. Empty during a merge, which brings in the
+    /// neighbour's records.
+    public static Optional<KeyRange> consumed(PartitionState state, KeyspaceId table) {
+        TableRules rules = state.tables().rules(table).orElse(null);
+        if (rules == null || state.merging().orElse(null) instanceof Merging.Receiving) {
+            return Optional.empty();
         }
-        state.tables()
-                .rules()
-                .forEach((keyspace, rules) -> {
-                    KeyRange all = ChangeRecord.ofTable(new KeyspaceId(keyspace));
-                    Optional<Bytes> next =
-                            Stream.concat(
-                                            rules.feeds().stream().map(FeedProgress::changes),
-                                            Stream.concat(
-                                                    rules.streams().kept().stream(),
-                                                    rules.bulk().kept().stream()))
-                                    .min(Comparator.naturalOrder());
-                    if (next.isEmpty()) {
-                        consumed.add(all);
-                    } else if (!next.get().isEmpty()) {
-                        consumed.add(new KeyRange(all.start(), all.start().concat(next.get())));
-                    }
-                });
-        return consumed;
+        KeyRange all = ChangeRecord.ofTable(table);
+        Optional<Bytes> next =
+                Stream.concat(
+                                rules.feeds().stream().map(FeedProgress::changes),
+                                Stream.concat(
+                                        rules.streams().kept().stream(),
+                                        rules.bulk().kept().stream()))
+                        .min(Comparator.naturalOrder());
+        return next.isEmpty()
+                ? Optional.of(all)
+                : next.filter(position -> !position.isEmpty())
+                        .map(position -> new KeyRange(all.start(), all.start().concat(position)));
     }
 
     /// Returns the store key ranges of change records that some index has not yet applied.

@@ -1,7 +1,9 @@
 package io.kvasir.node.partition.maintenance;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.SplitManifest;
@@ -18,9 +20,10 @@ import java.util.List;
 public final class Leftovers {
     private final List<KeyRange> removed = new ArrayList<>();
     private final List<KeyRange> held = new ArrayList<>();
+    private final PartitionState state;
 
     public Leftovers(PartitionState state) {
-        removed.addAll(IndexFeeds.consumed(state));
+        this.state = state;
         for (SplitManifest split : state.pendingSplits()) {
             removed.addAll(RangeData.places(split.range()));
         }
@@ -34,8 +37,20 @@ public final class Leftovers {
     public boolean contains(Bytes storeKey) {
         return storeKey.equals(StrayEntries.MARK)
                 || removed.stream().anyMatch(range -> range.contains(storeKey))
+                || isObsolete(storeKey)
                 || (isOfOneItem(storeKey)
                         && held.stream().noneMatch(range -> isOf(range, storeKey)));
+    }
+
+    private boolean isObsolete(Bytes storeKey) {
+        if (!Space.CHANGE.holds(storeKey) && !Space.EXPIRY.holds(storeKey)) {
+            return false;
+        }
+        KeyspaceId table = GlobalKey.keyspaceOf(Space.inner(storeKey));
+        return state.isDropped(table)
+                || IndexFeeds.consumed(state, table)
+                        .filter(range -> range.contains(storeKey))
+                        .isPresent();
     }
 
     /// Whether the record refers to one item but does not sort in item order.

@@ -164,7 +164,7 @@ class ChangeLogTest {
 
         leader.exclusive(state -> LogTrims.trim(state, TABLE, old));
         leader.replica.write(
-                IndexFeeds.consumed(leader.replica.state).stream()
+                IndexFeeds.consumed(leader.replica.state, TABLE).stream()
                         .map(RangeData::deletion)
                         .toList());
         assertThat(leader.replica.keys(Space.CHANGE)).hasSize(1);

@@ -204,7 +204,8 @@ class IndexFeedsTest {
     void changeRecordsAppliedByEveryIndexMayBeDeleted() {
         put(item("red", "1", "x"));
         Bytes record = Space.CHANGE.key(replica.keys(Space.CHANGE).getFirst());
-        assertThat(IndexFeeds.consumed(replica.state)).noneMatch(range -> range.contains(record));
+        assertThat(IndexFeeds.consumed(replica.state, TABLE).stream())
+                .noneMatch(range -> range.contains(record));
         FeedProgress reached =
                 new FeedProgress(
                         INDEX.keyspace(),
@@ -215,7 +216,7 @@ class IndexFeedsTest {
         put(item("blue", "1", "x"));
         assertThat(replica.store.keySet().stream().filter(Space.CHANGE::holds))
                 .filteredOn(key ->
-                        IndexFeeds.consumed(replica.reloaded()).stream()
+                        IndexFeeds.consumed(replica.reloaded(), TABLE).stream()
                                 .anyMatch(range -> range.contains(key)))
                 .containsExactly(record);
         assertThat(replica.state.tables().rules(TABLE).orElseThrow().isSettled()).isTrue();
@@ -231,7 +232,8 @@ class IndexFeedsTest {
         TableRules again = new TableRules(3, Optional.empty(), List.of(INDEX), List.of("id"));
         replica.log(Maintenance.setRules(replica.state, TABLE, again), 1_001);
 
-        assertThat(IndexFeeds.consumed(replica.state)).anyMatch(range -> range.contains(record));
+        assertThat(IndexFeeds.consumed(replica.state, TABLE).stream())
+                .anyMatch(range -> range.contains(record));
     }
 
     @Test

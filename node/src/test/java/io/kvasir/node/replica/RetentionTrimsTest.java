@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class StreamTrimsTest {
+class RetentionTrimsTest {
     private static final KeyspaceId TABLE = new KeyspaceId(0x80000001);
     private static final Bytes OWN =
             GlobalKey.keyspaceRange(TABLE).start().concat(Bytes.ofHex("50"));
@@ -47,7 +47,8 @@ class StreamTrimsTest {
     }
 
     private long trimPoint(long previous) {
-        return StreamTrims.trimPoint(new Store(), KeyRange.ofPrefix(OWN), TABLE, previous, HORIZON);
+        return RetentionTrims.trimPoint(
+                new Store(), KeyRange.ofPrefix(OWN), TABLE, previous, HORIZON);
     }
 
     @Test

@@ -1,0 +1,141 @@
+package io.kvasir.node.replica;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.bulk.LogTrims;
+import io.kvasir.node.partition.format.KeyRanges;
+import io.kvasir.node.partition.stream.ChangeRecord;
+import io.kvasir.node.store.Space;
+import io.kvasir.runtime.time.DueQueue;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The sizes of the changes that one replica retains, by table. A table is measured when it is
+/// written, and then ever more rarely, because flushes and compactions still change its size.
+/// Blocks on disk I/O; single-threaded.
+final class ChangeLogSizes {
+    private static final SweepTrigger TRIGGER = SweepTrigger.onPut(Space.CHANGE);
+
+    private final Replica replica;
+    private final BooleanSupplier isDiskShort;
+    private final Map<KeyspaceId, Log> logs = new LinkedHashMap<>();
+    private long bytes;
+    private long storedBytes;
+    private @Nullable DueQueue<KeyspaceId> due;
+
+    /// The number of updates, which is the unit of due times.
+    private long round;
+
+    /// A state of the current epoch. All later changes are the replica's own.
+    private PartitionState settled;
+
+    /// The retained changes of one table.
+    ///
+    /// @param first the lowest version that is counted
+    /// @param storedBytes the space of all its records, including obsolete ones
+    /// @param sinceRound the update since which that space is unchanged
+    record Log(
+            Replica replica,
+            KeyspaceId table,
+            long first,
+            long bytes,
+            long storedBytes,
+            long sinceRound) {
+        long bytesFrom(long version) {
+            return ChangeLogSizes.bytesFrom(replica, table, version);
+        }
+    }
+
+    ChangeLogSizes(Replica replica, BooleanSupplier isDiskShort) {
+        this.isDiskShort = isDiskShort;
+        this.replica = replica;
+        this.settled = replica.state();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    long storedBytes() {
+        return storedBytes;
+    }
+
+    /// The logs that are not empty.
+    List<Log> logs() {
+        return List.copyOf(logs.values());
+    }
+
+    /// Measures the tables that are due.
+    void update() {
+        DueQueue<KeyspaceId> current = replica.dueTables(TRIGGER);
+        if (current != due) {
+            // A new queue lacks the tables whose rules are gone.
+            logs.keySet().forEach(table -> current.schedule(table, DueQueue.NOW));
+            due = current;
+        }
+        current.runDue(++round, this::measure);
+    }
+
+    /// Measures all logs that are not empty.
+    void refresh() {
+        logs().forEach(log -> measure(log.table));
+    }
+
+    /// @return the round in which the table is due again
+    private long measure(KeyspaceId table) {
+        PartitionState state = replica.state();
+        if (!state.descriptor().equals(settled.descriptor())) {
+            settled = state;
+        }
+        Log before = logs.remove(table);
+        if (before != null) {
+            bytes -= before.bytes;
+            storedBytes -= before.storedBytes;
+        }
+        OptionalLong retained =
+                state.tables()
+                        .rules(table)
+                        .map(LogTrims::firstRetained)
+                        .orElse(OptionalLong.empty());
+        // The neighbour of a sealed replica takes its changes over, and counts them.
+        if (retained.isEmpty()
+                || !state.overlaps(table)
+                || state.isDropped(table)
+                || state.isSealed()) {
+            return DueQueue.NEVER;
+        }
+        boolean isMixed =
+                KeyRanges.sharedTables(state.range()).contains(table)
+                        && StraySweeps.mayHoldAny(replica.store(), state);
+        long first = Math.max(retained.getAsLong(), isMixed ? firstCounted(state) : 0);
+        long stored = bytesFrom(replica, table, 0);
+        if (stored == 0) {
+            return DueQueue.NEVER;
+        }
+        long since = before != null && before.storedBytes == stored ? before.sinceRound : round;
+        Log log = new Log(replica, table, first, bytesFrom(replica, table, first), stored, since);
+        logs.put(table, log);
+        bytes += log.bytes;
+        storedBytes += stored;
+        return isMixed ? DueQueue.NOW : round + (round - since);
+    }
+
+    /// The first version that counts in a log with copies of another partition's changes. Counting
+    /// them in both would discard changes that fit, which only a filling disk justifies.
+    private long firstCounted(PartitionState state) {
+        if (isDiskShort.getAsBoolean()) {
+            return 0;
+        }
+        return state.merging().isPresent() ? Long.MAX_VALUE : settled.hybridTime() + 1;
+    }
+
+    private static long bytesFrom(Replica replica, KeyspaceId table, long version) {
+        Bytes position = ChangeRecord.position(version, Bytes.EMPTY);
+        return replica.store().storedBytes(ChangeRecord.ofTable(table, position));
+    }
+}

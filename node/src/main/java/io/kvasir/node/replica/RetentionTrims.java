@@ -1,0 +1,132 @@
+package io.kvasir.node.replica;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.TableStreams;
+import io.kvasir.node.partition.bulk.LogTrims;
+import io.kvasir.node.partition.stream.ChangeRecord;
+import io.kvasir.node.proposer.SystemCommand;
+import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreReader.Direction;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.runtime.time.DueQueue;
+import java.util.Optional;
+
+/// A sweeper that has leaders log, in steps, the trim points of streams and change logs. A table is
+/// due when it is written, and when its oldest change or closed shard expires. Blocks on disk I/O.
+final class RetentionTrims {
+    /// The limit of skipped changes of other partitions, left behind by a split.
+    private static final int PASSED_MAX = 1000;
+
+    private static final SweepTrigger TRIGGER = SweepTrigger.onPut(Space.CHANGE);
+
+    private RetentionTrims() {}
+
+    /// @param nowMs a lower bound of the cluster time; 0 if unknown
+    static void sweep(Replica leader, long nowMs) {
+        if (nowMs > 0) {
+            leader.dueTables(TRIGGER)
+                    .runDue(
+                            nowMs,
+                            table ->
+                                    leader.state().overlaps(table)
+                                            ? Math.min(
+                                                    trimStreams(leader, table, nowMs),
+                                                    trimLog(leader, table, nowMs))
+                                            : DueQueue.NEVER);
+        }
+    }
+
+    /// @return when the table is due again; at once after a proposal, which may fail
+    private static long trimStreams(Replica leader, KeyspaceId table, long nowMs) {
+        PartitionState seen = leader.state();
+        TableStreams streams =
+                seen.tables().rules(table).map(TableRules::streams).orElse(TableStreams.NONE);
+        if (streams.all().isEmpty() || seen.isDropped(table)) {
+            return DueQueue.NEVER;
+        }
+        long horizon = streams.horizon(nowMs);
+        long bound =
+                horizon <= streams.trimmed()
+                        ? 0
+                        : trimPoint(
+                                leader.store(), seen.range(), table, streams.trimmed(), horizon);
+        if (bound != 0 || streams.closings().anyMatch(closed -> closed < horizon)) {
+            var _ =
+                    leader.proposer()
+                            .submit((state, _, view) ->
+                                    TableStreams.trim(state, table, horizon, bound, view));
+            return DueQueue.NOW;
+        }
+        return Math.min(
+                streams.closings().map(streams::expiryMs).min().orElse(DueQueue.NEVER),
+                firstChange(leader, table, Math.max(horizon, streams.trimmed()))
+                        .map(streams::expiryMs)
+                        .orElse(DueQueue.NEVER));
+    }
+
+    /// @return as for streams
+    private static long trimLog(Replica leader, KeyspaceId table, long nowMs) {
+        PartitionState seen = leader.state();
+        long due = LogTrims.due(seen, leader.store(), table, nowMs);
+        if (due != 0) {
+            var _ =
+                    leader.proposer()
+                            .submit(
+                                    SystemCommand.exclusive(
+                                            (state, _, _) -> LogTrims.trim(state, table, due)));
+            return DueQueue.NOW;
+        }
+        return seen.tables()
+                .bulk(table)
+                .log()
+                .flatMap(log ->
+                        firstChange(leader, table, log.getSince() + 1)
+                                .map(version -> LogTrims.expiryMs(log, version)))
+                .orElse(DueQueue.NEVER);
+    }
+
+    /// The lowest version of a change that is not below `from`.
+    private static Optional<Long> firstChange(Replica leader, KeyspaceId table, long from) {
+        KeyRange rest = ChangeRecord.ofTable(table, ChangeRecord.position(from, Bytes.EMPTY));
+        return StoreKeys.first(leader.store(), rest).map(ChangeRecord::version);
+    }
+
+    /// The version below which changes are removed; 0: there is nothing to remove.
+    ///
+    /// The partition's last change before `horizon` stays, so that the checkpoint of an idle reader
+    /// stays valid. The result lies just above the newest removed change: readers between that and
+    /// the kept one have lost nothing, and must not be rejected.
+    ///
+    /// @param owned the partition's keys
+    /// @param from the previous trim point
+    static long trimPoint(
+            StoreReader store, KeyRange owned, KeyspaceId table, long from, long horizon) {
+        long[] kept = {horizon};
+        int[] passed = {0};
+        store.scan(
+                new KeyRange(start(table, from), start(table, horizon)),
+                Direction.BACKWARD,
+                Tier.DISK,
+                (key, _) -> {
+                    boolean isOwn = owned.contains(ChangeRecord.globalKey(key));
+                    if (isOwn) {
+                        kept[0] = ChangeRecord.version(key);
+                    }
+                    return !isOwn && ++passed[0] < PASSED_MAX;
+                });
+        return from >= kept[0]
+                ? 0
+                : StoreKeys.last(store, new KeyRange(start(table, from), start(table, kept[0])))
+                        .map(key -> ChangeRecord.version(key) + 1)
+                        .orElse(0L);
+    }
+
+    private static Bytes start(KeyspaceId table, long version) {
+        return ChangeRecord.ofTable(table, ChangeRecord.position(version, Bytes.EMPTY)).start();
+    }
+}
