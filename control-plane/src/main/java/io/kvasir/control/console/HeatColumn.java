@@ -1,7 +1,6 @@
 package io.kvasir.control.console;
 
-import io.kvasir.control.health.ReplicaLoad;
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.health.PartitionLoad;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.Bytes;
@@ -43,10 +42,7 @@ record HeatColumn(Instant at, List<Row> rows) {
         double reads = 0;
         double writes = 0;
         for (PartitionEntry entry : entries) {
-            ReplicaLoad load =
-                    snapshot.leaderReport(entry.id())
-                            .map(ReplicaReport::load)
-                            .orElse(ReplicaLoad.NONE);
+            PartitionLoad load = snapshot.load(entry);
             reads += load.readUnits();
             writes += load.writeUnits();
         }

@@ -1,8 +1,7 @@
 package io.kvasir.control.console;
 
 import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.ReplicaLoad;
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.health.PartitionLoad;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
@@ -37,7 +36,7 @@ record PartitionsDocument(
         KEY
     }
 
-    private record PartitionRow(PartitionEntry entry, ReplicaLoad load, long bytes) {}
+    private record PartitionRow(PartitionEntry entry, PartitionLoad load, long bytes) {}
 
     Json json() {
         Catalog tables = snapshot.state().catalog();
@@ -72,16 +71,12 @@ record PartitionsDocument(
         return all.subList(0, Math.min(all.size(), query.limit()));
     }
 
-    private static double units(ReplicaLoad load) {
+    private static double units(PartitionLoad load) {
         return load.readUnits() + load.writeUnits();
     }
 
     private PartitionRow shown(PartitionEntry entry) {
-        Optional<ReplicaReport> leader = snapshot.leaderReport(entry.id());
-        return new PartitionRow(
-                entry,
-                leader.map(ReplicaReport::load).orElse(ReplicaLoad.NONE),
-                leader.map(ReplicaReport::storedBytes).orElse(0L));
+        return new PartitionRow(entry, snapshot.load(entry), snapshot.storedBytes(entry.id()));
     }
 
     private Json json(PartitionRow each, Catalog tables) {

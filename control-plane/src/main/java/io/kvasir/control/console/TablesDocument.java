@@ -1,7 +1,6 @@
 package io.kvasir.control.console;
 
-import io.kvasir.control.health.ReplicaLoad;
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.health.PartitionLoad;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.ConsumedUnits;
 import io.kvasir.control.state.Catalog;
@@ -33,12 +32,9 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
     private record Sum(long bytes, double reads, double writes) {
         static final Sum NONE = new Sum(0, 0, 0);
 
-        Sum plus(ReplicaReport leader) {
-            ReplicaLoad load = leader.load();
+        Sum plus(long storedBytes, PartitionLoad load) {
             return new Sum(
-                    bytes + leader.storedBytes(),
-                    reads + load.readUnits(),
-                    writes + load.writeUnits());
+                    bytes + storedBytes, reads + load.readUnits(), writes + load.writeUnits());
         }
     }
 
@@ -104,11 +100,11 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
                     range.contains(entry.range())
                             || snapshot.state().catalog().namesIn(entry.range(), 2).size() == 1;
             owned += alone ? 1 : 0;
-            Optional<ReplicaReport> leader = snapshot.leaderReport(entry.id());
-            if (leader.isPresent() && alone) {
-                own = own.plus(leader.get());
-            } else if (leader.isPresent()) {
-                shared = shared.plus(leader.get());
+            long bytes = snapshot.storedBytes(entry.id());
+            if (alone) {
+                own = own.plus(bytes, snapshot.load(entry));
+            } else {
+                shared = shared.plus(bytes, snapshot.load(entry));
             }
         }
         return new TableRow(

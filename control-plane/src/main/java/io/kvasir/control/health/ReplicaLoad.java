@@ -2,7 +2,7 @@ package io.kvasir.control.health;
 
 /// The load on a replica.
 ///
-/// @param readUnits,writeUnits leader only: per second, over the last few seconds
+/// @param readUnits,writeUnits per second, over the last few seconds; only the leader counts writes
 /// @param unsplittableReason leader only: why a split would not spread the load; empty if it would,
 ///   or there is no load
 /// @param copiedBytes,copyBytes progress and approximate size of the initial snapshot being

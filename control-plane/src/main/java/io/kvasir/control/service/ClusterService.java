@@ -255,10 +255,10 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
             if (leads && report.isPresent()) {
                 wire.setAppliedIndex(report.get().appliedIndex())
                         .setStoredBytes(report.get().storedBytes())
-                        .setReadUnits(report.get().load().readUnits())
                         .setWriteUnits(report.get().load().writeUnits());
             }
         }
+        wire.setReadUnits(snapshot.load(entry).readUnits());
         wire.setScrub(cluster.scrubs().status(entry.id().value()));
         return wire.addAllWhyNot(operators.whyNot(entry)).build();
     }

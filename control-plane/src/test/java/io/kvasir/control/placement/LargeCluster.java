@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A balanced cluster of any size with skewed partitions. Partitions come in blocks of one per
@@ -50,6 +51,7 @@ final class LargeCluster {
     private final List<ReplicaId> replicas = new ArrayList<>();
     private final Set<NodeId> silent = new HashSet<>();
     private final Map<NodeId, NodeCapacity> capacities = new HashMap<>();
+    private Function<PartitionEntry, List<ReplicaLoad>> loads = _ -> List.of();
     private final int first;
     private final String hotReason;
     private ClusterState state = ClusterState.EMPTY;
@@ -139,6 +141,12 @@ final class LargeCluster {
         capacities.put(nodes.get(node).id(), capacity);
     }
 
+    /// @param byReplica the loads of a partition's replicas, leader first, which then all report
+    void setLoads(Function<PartitionEntry, List<ReplicaLoad>> byReplica) {
+        observed = null;
+        loads = byReplica;
+    }
+
     boolean isSilent(NodeId node) {
         return silent.contains(node);
     }
@@ -181,7 +189,13 @@ final class LargeCluster {
             }
             NodeId wanted = entry.preferredLeader().orElseThrow();
             NodeId leader = silent.contains(wanted) ? alive.getFirst().node() : wanted;
-            reports.computeIfAbsent(leader, _ -> new ArrayList<>()).add(report(entry, alive));
+            List<ReplicaLoad> set = loads.apply(entry);
+            reports.computeIfAbsent(leader, _ -> new ArrayList<>())
+                    .add(report(entry, alive, true, set.isEmpty() ? null : set.getFirst()));
+            for (int i = 1; i < set.size(); i++) {
+                reports.computeIfAbsent(entry.replicas().get(i).node(), _ -> new ArrayList<>())
+                        .add(report(entry, List.of(), false, set.get(i)));
+            }
         }
         Observed received = Observed.since(0);
         for (Node node : nodes) {
@@ -196,21 +210,25 @@ final class LargeCluster {
         return received;
     }
 
-    private ReplicaReport report(PartitionEntry entry, List<ReplicaId> alive) {
+    private ReplicaReport report(
+            PartitionEntry entry,
+            List<ReplicaId> alive,
+            boolean leads,
+            @Nullable ReplicaLoad load) {
         long block = (entry.id().value() - 1) / first;
         double units = HOTTEST_WRITE_UNITS / (block + 1);
         return ReplicaReports.of(
                 entry.id(),
                 entry.epoch(),
-                ReplicaStatus.Role.LEADER,
+                leads ? ReplicaStatus.Role.LEADER : ReplicaStatus.Role.FOLLOWER,
                 1,
                 1,
                 1,
                 HEAVIEST_BYTES / (block + 1),
-                entry.replicas(),
+                leads ? entry.replicas() : List.of(),
                 alive,
                 List.of(),
                 entry.range(),
-                new ReplicaLoad(units, units, hotReason, 0, 0, true));
+                load != null ? load : new ReplicaLoad(units, units, hotReason, 0, 0, true));
     }
 }

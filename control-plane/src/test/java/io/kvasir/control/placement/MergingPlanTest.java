@@ -144,7 +144,7 @@ class MergingPlanTest {
         assertThat(merged()).as("with the records of their changes").isEmpty();
         changeBytes.clear();
         for (int i = 1; i <= partitions; i++) {
-            loads.put(new PartitionId(i), new ReplicaLoad(400, 0, "", 0, 0, true));
+            loads.put(new PartitionId(i), new ReplicaLoad(400.0 / NODES, 0, "", 0, 0, true));
         }
         assertThat(merged()).as("more than a quarter of split-read-units together").isEmpty();
         for (int i = 1; i <= partitions; i++) {

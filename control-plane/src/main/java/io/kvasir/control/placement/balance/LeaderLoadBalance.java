@@ -72,7 +72,7 @@ public final class LeaderLoadBalance {
                     seen.entry().preferredLeader().map(leading::get).orElse(null);
             if (wanted != null) {
                 wanted.count++;
-                wanted.heat += limits.heat(seen);
+                wanted.heat += limits.leadershipHeat(seen);
                 wanted.takesPart &= !isLedByAnother(seen) && !seen.isLoadRising();
             }
         }
@@ -124,7 +124,7 @@ public final class LeaderLoadBalance {
     private @Nullable Exchange<Leading> better(
             @Nullable Exchange<Leading> known, Leading from, Leading to, PartitionView given) {
         double gap = from.heat - to.heat;
-        double heat = limits.heat(given);
+        double heat = limits.leadershipHeat(given);
         double alone = Exchange.gain(heat, gap);
         @Nullable Exchange<Leading> best = known;
         if (share.mayTransfer(from.count, to.count) && Exchange.isBetter(alone, best)) {
@@ -133,7 +133,7 @@ public final class LeaderLoadBalance {
         List<PartitionView> theirs = partitions(to);
         draft.examined(theirs.size());
         for (PartitionView returned : theirs) {
-            double gain = Exchange.gain(heat - limits.heat(returned), gap);
+            double gain = Exchange.gain(heat - limits.leadershipHeat(returned), gap);
             if (Exchange.isBetter(gain, best) && mayLeadOn(from.node, returned)) {
                 best = new Exchange<>(to, given, returned, gain);
             }
@@ -152,7 +152,7 @@ public final class LeaderLoadBalance {
             known = new ArrayList<>(overview.partitionsOn(on.node));
             known.removeIf(seen -> !seen.entry().preferredLeader().equals(Optional.of(on.node)));
             known.sort(
-                    Comparator.comparingDouble((PartitionView seen) -> -limits.heat(seen))
+                    Comparator.comparingDouble((PartitionView seen) -> -limits.leadershipHeat(seen))
                             .thenComparing(PartitionView::id));
             on.partitions = known;
         }

@@ -3,6 +3,8 @@ package io.kvasir.control.placement.plan;
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.health.Observed;
+import io.kvasir.control.health.PartitionLoad;
+import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.health.RulesReport;
 import io.kvasir.control.state.ClusterState;
@@ -104,6 +106,24 @@ public record ClusterSnapshot(
     /// The report of the partition's leader replica, if it is alive.
     public Optional<ReplicaReport> leaderReport(PartitionId partition) {
         return group(partition).flatMap(group -> observed.replica(group.leader(), partition));
+    }
+
+    /// The load on the partition's live replicas.
+    public PartitionLoad load(PartitionEntry entry) {
+        Optional<NodeId> leader = group(entry.id()).map(GroupReport::leader);
+        PartitionLoad load =
+                PartitionLoad.of(leader.map(node -> load(node, entry)).orElse(ReplicaLoad.NONE));
+        for (ReplicaId replica : entry.replicas()) {
+            if (!leader.equals(Optional.of(replica.node()))
+                    && health(replica.node()) == NodeHealth.ALIVE) {
+                load = load.withFollower(load(replica.node(), entry));
+            }
+        }
+        return load;
+    }
+
+    private ReplicaLoad load(NodeId node, PartitionEntry entry) {
+        return observed.replica(node, entry.id()).map(ReplicaReport::load).orElse(ReplicaLoad.NONE);
     }
 
     /// The partition's size on its leader; 0 if unknown.

@@ -1,5 +1,6 @@
 package io.kvasir.control.placement.plan;
 
+import io.kvasir.control.health.PartitionLoad;
 import io.kvasir.control.health.ReplicaLoad;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import java.time.Duration;
@@ -76,7 +77,13 @@ public record ElasticLimits(
 
     /// The load on a partition's leader, where 1 is the split threshold.
     public double heat(PartitionView seen) {
-        return heat(seen.load());
+        return heat(seen.load().leader());
+    }
+
+    /// The part of that load which a leadership transfer would move.
+    public double leadershipHeat(PartitionView seen) {
+        return seen.load().leadershipReadUnits() / splitReadUnits
+                + seen.load().writeUnits() / splitWriteUnits;
     }
 
     double heat(ReplicaLoad load) {
@@ -86,7 +93,7 @@ public record ElasticLimits(
     /// The load on each replica, regardless of which leads: all apply every write, and they share
     /// the reads.
     public double replicaHeat(PartitionView seen) {
-        ReplicaLoad load = seen.load();
+        PartitionLoad load = seen.load();
         int replicas = Math.max(1, seen.entry().replicas().size());
         return load.readUnits() / splitReadUnits / replicas + load.writeUnits() / splitWriteUnits;
     }

@@ -3,7 +3,7 @@ package io.kvasir.control.placement.plan;
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.ReplicaLoad;
+import io.kvasir.control.health.PartitionLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.Level;
@@ -36,6 +36,7 @@ public final class Overview {
     private final double diskFreeShareMin;
     private final List<PartitionView> partitions;
     private final Set<PartitionId> stopped = new HashSet<>();
+    private final Set<PartitionId> readFromFollowers = new HashSet<>();
 
     /// The bytes that each node has yet to receive; computed lazily.
     private final Map<NodeId, Long> coming = new HashMap<>();
@@ -49,14 +50,10 @@ public final class Overview {
             PartitionEntry entry,
             @Nullable GroupReport group,
             @Nullable ReplicaReport leader,
-            long storedBytes) {
+            long storedBytes,
+            PartitionLoad load) {
         public PartitionId id() {
             return entry.id();
-        }
-
-        /// The load on its leader; none if unknown.
-        public ReplicaLoad load() {
-            return leader == null ? ReplicaLoad.NONE : leader.load();
         }
 
         /// Whether its leader is so new that the load measurement is still warming up.
@@ -85,7 +82,7 @@ public final class Overview {
             @Nullable NodeReport report = snapshot.observed().report(node.id()).orElse(null);
             standings.put(node.id(), new NodeView(node, health, report));
             if (health == NodeHealth.ALIVE && report != null) {
-                noteStopped(report);
+                noteReplicas(report);
             }
             if (health == NodeHealth.ALIVE
                     && snapshot.zones().admits(node)
@@ -113,10 +110,13 @@ public final class Overview {
         return new Overview(snapshot, only);
     }
 
-    private void noteStopped(NodeReport report) {
+    private void noteReplicas(NodeReport report) {
         for (ReplicaReport replica : report.replicas()) {
             if (replica.role() == ReplicaStatus.Role.STOPPED) {
                 stopped.add(replica.partition());
+            }
+            if (!replica.isLeader() && replica.load().readUnits() > 0) {
+                readFromFollowers.add(replica.partition());
             }
         }
     }
@@ -140,11 +140,19 @@ public final class Overview {
     private PartitionView seen(PartitionEntry entry, @Nullable GroupReport group) {
         @Nullable NodeView leader = group == null ? null : standings.get(group.leader());
         if (leader == null || leader.health() != NodeHealth.ALIVE || leader.report() == null) {
-            return new PartitionView(entry, null, null, mostStored(entry));
+            return new PartitionView(entry, null, null, mostStored(entry), PartitionLoad.NONE);
         }
         @Nullable ReplicaReport replica = leader.report().byPartition().get(entry.id());
+        PartitionLoad load =
+                replica == null || readFromFollowers.contains(entry.id())
+                        ? snapshot.load(entry)
+                        : PartitionLoad.of(replica.load());
         return new PartitionView(
-                entry, group, replica, replica == null ? mostStored(entry) : replica.diskBytes());
+                entry,
+                group,
+                replica,
+                replica == null ? mostStored(entry) : replica.diskBytes(),
+                load);
     }
 
     private long mostStored(PartitionEntry entry) {

@@ -118,7 +118,7 @@ public final class PlanExplainer {
         }
     }
 
-    private static String figures(ReplicaReport leader, ElasticLimits limits, long bytesMax) {
+    private String figures(ReplicaReport leader, ElasticLimits limits, long bytesMax) {
         String size =
                 bytesMax == Long.MAX_VALUE
                         ? "bytes, which a split would not distribute better"
@@ -129,7 +129,7 @@ public final class PlanExplainer {
                         + " units a second",
                 leader.storedBytes(),
                 size,
-                leader.load().readUnits(),
+                seen.load().readUnits(),
                 limits.splitReadUnits(),
                 leader.load().writeUnits(),
                 limits.splitWriteUnits());

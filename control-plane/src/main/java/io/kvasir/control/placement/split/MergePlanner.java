@@ -1,6 +1,6 @@
 package io.kvasir.control.placement.split;
 
-import io.kvasir.control.health.ReplicaLoad;
+import io.kvasir.control.health.PartitionLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
@@ -149,7 +149,7 @@ public final class MergePlanner {
         return seen.leader() != null
                 && !entry.isForming()
                 && seen.leader().seal().isEmpty()
-                && isCold(seen.leader().load(), ReplicaLoad.NONE)
+                && isCold(seen.load(), PartitionLoad.NONE)
                 && snapshot.state().rangeChange(entry.id()).isEmpty();
     }
 
@@ -162,7 +162,7 @@ public final class MergePlanner {
         if (first == null
                 || second == null
                 || first.diskBytes() + second.diskBytes() > bytesMax
-                || !isCold(first.load(), second.load())) {
+                || !isCold(before.load(), seen.load())) {
             return false;
         }
         int shards = first.openShards() + second.openShards();
@@ -197,7 +197,7 @@ public final class MergePlanner {
         return true;
     }
 
-    private boolean isCold(ReplicaLoad first, ReplicaLoad second) {
+    private boolean isCold(PartitionLoad first, PartitionLoad second) {
         return first.readUnits() + second.readUnits() <= limits.mergedReadUnitsMax()
                 && first.writeUnits() + second.writeUnits() <= limits.mergedWriteUnitsMax();
     }

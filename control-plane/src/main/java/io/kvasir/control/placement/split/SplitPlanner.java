@@ -1,7 +1,7 @@
 package io.kvasir.control.placement.split;
 
 import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.ReplicaLoad;
+import io.kvasir.control.health.PartitionLoad;
 import io.kvasir.control.health.ReplicaReport;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Overview;
@@ -122,7 +122,7 @@ public final class SplitPlanner {
                                         "warm throughput",
                                         split.reason(),
                                         Optional.of(split.at())))
-                        .orElseGet(() -> cause(leader, relieves));
+                        .orElseGet(() -> cause(leader, seen.load(), relieves));
         if (cause == null) {
             return;
         }
@@ -152,8 +152,7 @@ public final class SplitPlanner {
         }
     }
 
-    private @Nullable Cause cause(ReplicaReport leader, boolean relieves) {
-        ReplicaLoad load = leader.load();
+    private @Nullable Cause cause(ReplicaReport leader, PartitionLoad load, boolean relieves) {
         if (load.writeUnits() >= limits.splitWriteUnits()) {
             return load("write", load.writeUnits(), limits.splitWriteUnits());
         }
@@ -167,7 +166,7 @@ public final class SplitPlanner {
                     String.format(
                             Locale.ROOT,
                             "a node is saturated, and %.0f read and %.0f write units a second are over a quarter of what this leader can serve",
-                            load.readUnits(),
+                            load.leader().readUnits(),
                             load.writeUnits()));
         }
         if (leader.storedBytes() >= bytesMax) {
@@ -203,6 +202,11 @@ public final class SplitPlanner {
             boolean relieves) {
         if (cause.byLoad() && !leader.load().unsplittableReason().isEmpty()) {
             return leader.load().unsplittableReason();
+        }
+        if (cause.byLoad()
+                && !seen.load().isSampledByLeader()
+                && cause(leader, PartitionLoad.of(leader.load()), relieves) == null) {
+            return "its leader serves too few of the reads to choose a split key";
         }
         // Such a split would only add cost: more logs mean fewer writes per entry.
         if (cause.byLoad() && !relieves && idlestCpuLoad > Saturation.SPARE) {

@@ -1,0 +1,35 @@
+package io.kvasir.control.health;
+
+/// The load on all replicas of a partition, in capacity units per second.
+///
+/// @param busiestFollower the follower that serves the most reads
+/// @param readUnits the sum over all replicas
+public record PartitionLoad(ReplicaLoad leader, ReplicaLoad busiestFollower, double readUnits) {
+    public static final PartitionLoad NONE = of(ReplicaLoad.NONE);
+
+    public static PartitionLoad of(ReplicaLoad leader) {
+        return new PartitionLoad(leader, ReplicaLoad.NONE, leader.readUnits());
+    }
+
+    public PartitionLoad withFollower(ReplicaLoad follower) {
+        return new PartitionLoad(
+                leader,
+                follower.readUnits() > busiestFollower.readUnits() ? follower : busiestFollower,
+                readUnits + follower.readUnits());
+    }
+
+    public double writeUnits() {
+        return leader.writeUnits();
+    }
+
+    /// Whether the keys that the leader samples can stand for the reads of all replicas.
+    public boolean isSampledByLeader() {
+        return leader.readUnits() >= Math.max(writeUnits(), busiestFollower.readUnits() / 4);
+    }
+
+    /// The reads that would move with the leadership: a former leader still serves a follower's
+    /// share.
+    public double leadershipReadUnits() {
+        return Math.max(0, leader.readUnits() - busiestFollower.readUnits());
+    }
+}
