@@ -11,8 +11,7 @@ public final class LeaderClock {
     private final ProposerClock clock;
     private volatile @Nullable Begin begin;
 
-    /// @param ownSinceNanos when records with another leader's timestamps last arrived
-    private record Begin(long nanos, long wallMs, long ownSinceNanos) {}
+    private record Begin(long nanos, long wallMs) {}
 
     LeaderClock(ProposerClock clock) {
         this.clock = clock;
@@ -20,16 +19,7 @@ public final class LeaderClock {
 
     synchronized void start() {
         if (begin == null) {
-            long nanos = clock.nanos().getAsLong();
-            begin = new Begin(nanos, clock.wallMillis().getAsLong(), nanos);
-        }
-    }
-
-    /// Signals that a merge is copying in records with another leader's timestamps.
-    public synchronized void onForeignRecords() {
-        Begin since = begin;
-        if (since != null) {
-            begin = new Begin(since.nanos(), since.wallMs(), clock.nanos().getAsLong());
+            begin = new Begin(clock.nanos().getAsLong(), clock.wallMillis().getAsLong());
         }
     }
 
@@ -46,14 +36,6 @@ public final class LeaderClock {
         return since == null
                 ? clock.wallMillis().getAsLong()
                 : since.wallMs() + passedMs(since.nanos());
-    }
-
-    /// Returns for how long all new records have been timestamped by this clock.
-    ///
-    /// @return 0 if the replica is not the leader
-    public long ownForMs() {
-        Begin since = begin;
-        return since == null ? 0 : passedMs(since.ownSinceNanos());
     }
 
     private long passedMs(long sinceNanos) {

@@ -11,6 +11,7 @@ import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.bulk.Tombstones;
+import io.kvasir.node.proposer.DeletionBatches;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
@@ -95,8 +96,8 @@ final class BulkSweeps {
                                 }
                                 return seen.size() < TOMBSTONES_PER_BATCH_MAX;
                             });
-            for (List<Bytes> keys : TokenSweeps.entries(obsolete)) {
-                if (!TokenSweeps.isDone(
+            for (List<Bytes> keys : DeletionBatches.of(obsolete)) {
+                if (!DeletionBatches.isDone(
                         leader.proposer()
                                 .submit((state, _, view) -> Tombstones.sweep(state, keys, view)))) {
                     return rest;

@@ -171,14 +171,12 @@ public final class MergeWork {
         boolean run() throws IOException {
             long begunNanos = System.nanoTime();
             requireFewNotes();
-            left.proposer().clock().onForeignRecords();
             log((state, nowMs, view) ->
                     Merges.begin(
                             state, task.epoch(), task.right().id(), task.right().range(), number));
             requireMergedIn();
             steps.reached(Step.BEGUN, left.partition());
             PartitionState right = pull();
-            left.proposer().clock().onForeignRecords();
             steps.reached(Step.ABSORBED, left.partition());
             log(SystemCommand.exclusive(new Finish(number, records, right)));
             if (!left.state().range().contains(task.right().range())) {

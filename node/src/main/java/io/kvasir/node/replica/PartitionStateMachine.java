@@ -20,6 +20,7 @@ import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.node.token.TokenTracker;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
@@ -64,6 +65,9 @@ final class PartitionStateMachine implements StateMachine {
     private volatile Runnable indexChangeListener = () -> {};
     private volatile Consumer<Bytes> scrubListener = _ -> {};
     private volatile @Nullable ReplicaImport copying;
+
+    /// Guarded by `writing`.
+    private @Nullable TokenTracker tokens;
 
     private PartitionStateMachine(
             PartitionStore store,
@@ -164,6 +168,14 @@ final class PartitionStateMachine implements StateMachine {
         if (missed != null) {
             callback.accept(missed);
             missed = null;
+        }
+    }
+
+    /// Reports all later entries and snapshots to a tracker.
+    void reportTo(TokenTracker tracker) {
+        synchronized (writing) {
+            tokens = tracker;
+            tracker.onLoaded();
         }
     }
 
@@ -322,6 +334,9 @@ final class PartitionStateMachine implements StateMachine {
         visibleDeletes = transition.state().lastDeletes();
         rings.record(visible, transition.mutations());
         store.write(transition.mutations());
+        if (tokens != null) {
+            tokens.onApplied(transition.mutations());
+        }
         state = transition.state();
         applied.set(state.applied().index());
     }
@@ -358,6 +373,9 @@ final class PartitionStateMachine implements StateMachine {
                 visible = position.index();
                 rings.recordSnapshot(visible);
                 snapshot.commit();
+                if (tokens != null) {
+                    tokens.onLoaded();
+                }
                 PartitionState installed = load(store);
                 if (installed == null || !installed.partition().equals(partition())) {
                     throw new IllegalStateException(

@@ -121,7 +121,7 @@ public final class Replicas {
         this.level = level;
         this.splits = splits;
         this.pacer = new BackgroundPacer(clock.nanos(), clock.timers());
-        this.tokenSweeps = new TokenSweeps(pacer);
+        this.tokenSweeps = new TokenSweeps(clock.nanos(), pacer);
         this.straySweeps = new StraySweeps(pacer);
         this.bulkSweeps = new BulkSweeps(pacer);
         this.ttlSweeps = new TtlSweeps(expiry, pacer);
@@ -368,6 +368,7 @@ public final class Replicas {
                                         its, partition, proposers, diskReads, clock, metrics, level,
                                         sizes));
         replica.proposer().admitBy(disk);
+        tokenSweeps.watch(machine);
         running.put(machine.partition(), replica);
         stopped.remove(machine.partition());
         replica.onSplit(() -> onSplit(replica));
@@ -483,9 +484,9 @@ public final class Replicas {
         }
     }
 
-    /// Resumes each leader's scan for expired tokens. Blocks on disk I/O.
+    /// Deletes the tokens that are due, and finds abandoned transactions. Blocks on disk I/O.
     public void sweepTokens() {
-        sweep(replica -> replica.leadership().ready(), tokenSweeps::sweep);
+        sweep(_ -> true, tokenSweeps::sweep);
     }
 
     /// Starts each leader's TTL sweep. Does not block.

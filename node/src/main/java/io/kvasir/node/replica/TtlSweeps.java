@@ -16,6 +16,7 @@ import io.kvasir.node.partition.index.LocalIndexPointers;
 import io.kvasir.node.partition.log.Deletions;
 import io.kvasir.node.partition.ttl.TtlEntries;
 import io.kvasir.node.partition.ttl.TtlKey;
+import io.kvasir.node.proposer.DeletionBatches;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.Mutation;
@@ -211,7 +212,7 @@ final class TtlSweeps {
             return replica.proposer()
                     .submit((state, nowMs, view) -> TtlEntries.close(state, sweep.open()));
         }
-        List<Bytes> notes = fitting(replica, TokenSweeps.entries(found).getFirst());
+        List<Bytes> notes = fitting(replica, DeletionBatches.of(found).getFirst());
         AtomicLong items = new AtomicLong();
         CompletableFuture<Boolean> done =
                 replica.proposer()
@@ -257,7 +258,7 @@ final class TtlSweeps {
                             case Mutation.DeleteRange _ -> 0;
                         };
             }
-            if (i > 0 && bytes > TokenSweeps.ENTRY_BYTES_MAX) {
+            if (i > 0 && bytes > DeletionBatches.BYTES_MAX) {
                 return notes.subList(0, i);
             }
         }

@@ -28,6 +28,8 @@ import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.CorruptionException;
+import io.kvasir.node.store.StoreReader.Direction;
+import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.KeysRead;
@@ -559,7 +561,17 @@ class ThreeNodesIT {
         Replica corrupt = nodes.replicaOf(leader, PARTITION);
         corrupt.store().flush().join();
         nodes.corruptTables(leader);
-        nodes.node(leader).replicas().sweepTokens();
+        nodes.node(leader)
+                .replicas()
+                .sweep(
+                        _ -> true,
+                        each ->
+                                each.store()
+                                        .scan(
+                                                Maintenance.tokens(),
+                                                Direction.FORWARD,
+                                                Tier.DISK,
+                                                (_, _) -> true));
         assertThat(corrupt.quarantine()).isPresent();
         // A failed transfer is retried after 20 s.
         await().atMost(TestNodes.TIMEOUT).until(() -> !nodes.leader(PARTITION).equals(leader));

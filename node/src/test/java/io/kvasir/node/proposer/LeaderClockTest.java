@@ -19,18 +19,8 @@ class LeaderClockTest {
         nanos += TimeUnit.MILLISECONDS.toNanos(5);
 
         assertThat(clock.nowMs()).isEqualTo(1_000_005);
-        assertThat(clock.ownForMs()).isEqualTo(5);
         wallMs -= 2 * DAY_MS;
         assertThat(clock.nowMs()).isEqualTo(1_000_005);
-    }
-
-    @Test
-    void foreignRecordsResetOwnDurationButNotTime() {
-        clock.start();
-        nanos += TimeUnit.DAYS.toNanos(1);
-        clock.onForeignRecords();
-        assertThat(clock.ownForMs()).isZero();
-        assertThat(clock.nowMs()).isEqualTo(1_000_000 + DAY_MS);
     }
 
     @Test
@@ -38,11 +28,9 @@ class LeaderClockTest {
         clock.start();
         nanos += TimeUnit.DAYS.toNanos(1);
         clock.start();
-        assertThat(clock.ownForMs()).isEqualTo(DAY_MS);
+        assertThat(clock.nowMs()).isEqualTo(wallMs + DAY_MS);
         clock.stop();
-        assertThat(clock.ownForMs()).isZero();
         clock.start();
-        assertThat(clock.ownForMs()).isZero();
         assertThat(clock.nowMs()).isEqualTo(wallMs);
     }
 }

@@ -213,9 +213,8 @@ abstract class TransactionScenario extends ClusterScenario {
 
     /// The number of transaction records that are not finished.
     final long unfinished() {
-        return tokens().filter(token ->
-                        Maintenance.unfinished(token.getKey(), token.getValue(), Long.MAX_VALUE, 0)
-                                != null)
+        return tokens().filter(
+                        token -> Maintenance.unfinished(token.getKey(), token.getValue()) != null)
                 .count();
     }
 

@@ -18,11 +18,16 @@ public record TokenRecord(long fingerprint, long expiresAtMs, WriteOutcome outco
         return TokenKey.ofWrite(globalKey, token);
     }
 
-    public boolean isExpiredAt(long nowMs) {
-        return nowMs >= expiresAtMs;
+    /// Reads the expiry time of a stored record, without copying its item.
+    ///
+    /// @throws io.kvasir.node.store.CorruptionException if the value is corrupt
+    public static long expiresAtMs(Bytes key, Bytes value) {
+        return new ByteReader(Checksum.verified(key, value))
+                .skip(Checksum.BYTES + 1 + Long.BYTES)
+                .varint();
     }
 
-    Bytes encode(Bytes key) {
+    public Bytes encode(Bytes key) {
         ByteWriter value =
                 new ByteWriter(BYTES_EXPECTED)
                         .skip(Checksum.BYTES)

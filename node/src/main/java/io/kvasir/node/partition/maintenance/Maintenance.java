@@ -14,7 +14,6 @@ import io.kvasir.node.partition.evaluation.TokenRecord;
 import io.kvasir.node.partition.format.RangeData;
 import io.kvasir.node.partition.index.IndexFeeds;
 import io.kvasir.node.partition.stream.ChangeRecord;
-import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.partition.transaction.TransactionName;
 import io.kvasir.node.partition.transaction.TransactionRecord;
 import io.kvasir.node.partition.ttl.TtlKey;
@@ -24,7 +23,6 @@ import io.kvasir.node.store.Space;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The housekeeping mutations that a leader proposes without a client request.
@@ -97,39 +95,23 @@ public final class Maintenance {
         return Space.TOKEN.all();
     }
 
-    /// Deletes those of `tokenKeys` whose records still exist and have expired.
-    ///
-    /// @param view the store as it will be once all earlier mutations are applied
-    public static List<Mutation> expireTokens(
-            List<Bytes> tokenKeys, long nowMs, Function<Bytes, @Nullable Bytes> view) {
-        List<Mutation> mutations = new ArrayList<>();
-        for (Bytes key : tokenKeys) {
-            Bytes value = view.apply(key);
-            if (value != null && isExpired(key, value, nowMs)) {
-                mutations.add(new Mutation.Delete(key));
-            }
-        }
-        return mutations;
-    }
-
-    /// Whether a record in the token space may be deleted.
-    public static boolean isExpired(Bytes key, Bytes value, long nowMs) {
+    /// Returns the expiry time of a record in the token space, by the clock of the leader that
+    /// wrote it; `Long.MAX_VALUE` if it has none yet.
+    public static long expiresAtMs(Bytes key, Bytes value) {
         return switch (kind(value)) {
-            case TransactionRecord.KIND -> TransactionRecord.decode(key, value).isExpiredAt(nowMs);
-            case TransactionName.KIND -> TransactionName.decode(key, value).isExpiredAt(nowMs);
-            default -> TokenRecord.decode(key, value).isExpiredAt(nowMs);
+            case TransactionRecord.KIND -> TransactionRecord.decode(key, value).expiresAtMs();
+            case TransactionName.KIND -> TransactionName.decode(key, value).expiresAtMs();
+            default -> TokenRecord.expiresAtMs(key, value);
         };
     }
 
-    /// Returns the transaction of a record that is still unfinished `timeoutMs` after its last
-    /// change, or null for any other record in the token space.
-    public static @Nullable TransactionId unfinished(
-            Bytes key, Bytes value, long nowMs, long timeoutMs) {
+    /// Decodes the record of an unfinished transaction; null for any other in the token space.
+    public static @Nullable TransactionRecord unfinished(Bytes key, Bytes value) {
         if (kind(value) != TransactionRecord.KIND) {
             return null;
         }
         TransactionRecord record = TransactionRecord.decode(key, value);
-        return record.finished() || record.ageMs(nowMs) < timeoutMs ? null : record.transaction();
+        return record.finished() ? null : record;
     }
 
     private static int kind(Bytes value) {

@@ -42,8 +42,4 @@ public record TransactionName(long fingerprint, long expiresAtMs) {
         ByteReader reader = new ByteReader(Checksum.verified(key, value)).skip(Checksum.BYTES + 2);
         return new TransactionName(reader.fixed64(), reader.varint());
     }
-
-    public boolean isExpiredAt(long nowMs) {
-        return nowMs >= expiresAtMs;
-    }
 }

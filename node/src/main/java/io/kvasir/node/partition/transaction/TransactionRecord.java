@@ -114,10 +114,10 @@ public record TransactionRecord(
         return Math.abs(nowMs - changedAtMs);
     }
 
-    /// Whether the record is no longer needed: its commit is applied everywhere, and no step that
-    /// it aborts can still be in flight.
-    public boolean isExpiredAt(long nowMs) {
-        return (finished || state == State.ABORTED) && nowMs >= changedAtMs + VALID_MS;
+    /// When the record is no longer needed: its commit is applied everywhere, and no step that it
+    /// aborts can still be in flight. `Long.MAX_VALUE` until that is foreseeable.
+    public long expiresAtMs() {
+        return finished || state == State.ABORTED ? changedAtMs + VALID_MS : Long.MAX_VALUE;
     }
 
     public static Bytes key(TransactionId id) {

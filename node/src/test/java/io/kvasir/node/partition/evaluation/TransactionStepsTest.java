@@ -163,7 +163,7 @@ class TransactionStepsTest {
     }
 
     @Test
-    void sweepsOnlyExpiredRecords() {
+    void onlyEndedTransactionsExpire() {
         begin(id(1, "pending"));
         execute(
                 new TransactionId(KEY, Bytes.utf8("other"), 1, Bytes.utf8("x")),
@@ -171,12 +171,14 @@ class TransactionStepsTest {
         assertEquals(3, store.keySet().stream().filter(Space.TOKEN::holds).count());
         nowMs += LATER_MS;
         List<Bytes> tokens = store.keySet().stream().filter(Space.TOKEN::holds).toList();
-        apply(Maintenance.expireTokens(tokens, nowMs, store::get));
-        List<Bytes> left = store.keySet().stream().filter(Space.TOKEN::holds).toList();
+        List<Bytes> left =
+                tokens.stream()
+                        .filter(key -> Maintenance.expiresAtMs(key, store.get(key)) > nowMs)
+                        .toList();
         assertEquals(1, left.size());
         assertEquals(
                 id(1, "pending"),
-                Maintenance.unfinished(left.getFirst(), store.get(left.getFirst()), nowMs, 6_000));
+                Maintenance.unfinished(left.getFirst(), store.get(left.getFirst())).transaction());
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.kvasir.node.replica;
+package io.kvasir.node.proposer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class TokenSweepsTest {
+class DeletionBatchesTest {
     /// The deletions of a thousand long keys do not fit in one entry.
     @ParameterizedTest
     @ValueSource(ints = {10, 1_100, 3_000})
@@ -19,18 +19,18 @@ class TokenSweepsTest {
             keys.add(Bytes.ofOwned(new byte[keyBytes]));
         }
 
-        List<List<Bytes>> entries = TokenSweeps.entries(keys);
+        List<List<Bytes>> entries = DeletionBatches.of(keys);
 
         assertThat(entries.stream().mapToInt(List::size).sum()).isEqualTo(keys.size());
         assertThat(entries)
                 .allSatisfy(entry -> {
-                    assertThat(entry).hasSizeBetween(1, TokenSweeps.DELETIONS_PER_ENTRY_MAX);
-                    assertThat(entry.size() * keyBytes).isLessThan(TokenSweeps.ENTRY_BYTES_MAX);
+                    assertThat(entry).hasSizeBetween(1, DeletionBatches.KEYS_MAX);
+                    assertThat(entry.size() * keyBytes).isLessThan(DeletionBatches.BYTES_MAX);
                 });
     }
 
     @Test
     void nothingTakesNoEntry() {
-        assertThat(TokenSweeps.entries(List.of())).isEmpty();
+        assertThat(DeletionBatches.of(List.of())).isEmpty();
     }
 }
