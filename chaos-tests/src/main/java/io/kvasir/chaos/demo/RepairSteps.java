@@ -29,7 +29,8 @@ final class RepairSteps {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration STALL_MAX = Duration.ofMinutes(3);
 
-    /// A scrub reports no progress within a partition, and yields to requests.
+    /// A scrub reports no progress within a partition, and yields to requests. The partitions of a
+    /// node share this rate.
     private static final long SCRUB_BYTES_PER_SECOND_MIN = 2 << 20;
 
     /// The planner needs a round of heartbeats to begin its next operation.
@@ -130,7 +131,7 @@ final class RepairSteps {
         long begunMs = System.currentTimeMillis();
         List<Long> requested = client.admin().scrub(List.of());
         await(
-                STALL_MAX.plusSeconds(bytes / PARTITIONS / SCRUB_BYTES_PER_SECOND_MIN),
+                STALL_MAX.plusSeconds(bytes / SCRUB_BYTES_PER_SECOND_MIN),
                 now -> scrubs(now, requested).allMatch(scrub -> scrub.getFinishedMs() >= begunMs));
         List<Scrub.Result> results =
                 scrubs(client.describeCluster(), requested).map(Scrub::getResult).toList();
