@@ -156,6 +156,7 @@ class MigrateCommandIT {
     }
 
     @Test
+    @Tag("soak")
     void aFinishThatFailsAfterClosingAStreamSucceedsOnlyByComparison() throws IOException {
         try (var fixture = copied(fixture("Closed", 3))) {
             fixture.proxy.beforeNext(
@@ -264,6 +265,7 @@ class MigrateCommandIT {
     }
 
     @Test
+    @Tag("soak")
     void aGapBlocksFinishUntilItIsRepaired() throws IOException {
         try (var fixture = fixture("Gaps", 10)) {
             var run = fixture.start("run --enable-stream").awaitOutput("following");

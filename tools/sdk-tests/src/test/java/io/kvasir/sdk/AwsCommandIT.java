@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -68,6 +69,7 @@ class AwsCommandIT {
     }
 
     @Test
+    @Tag("soak")
     void readsStreamFromFirstChange(URI endpoint) throws Exception {
         String output =
                 run(
