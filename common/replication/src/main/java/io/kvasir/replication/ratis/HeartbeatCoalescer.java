@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -42,8 +43,8 @@ final class HeartbeatCoalescer implements AutoCloseable {
 
     private boolean closed;
 
-    /// @param aheadMillis how early a heartbeat may be sent; a small multiple of the interval
-    ///   between calls
+    /// @param aheadMillis how early a heartbeat causes a message; a small multiple of the interval
+    ///   between calls. Others join that message up to twice as early.
     HeartbeatCoalescer(
             RatisConfig config,
             PeerChannels channels,
@@ -62,33 +63,62 @@ final class HeartbeatCoalescer implements AutoCloseable {
             return;
         }
         Map<Peer, Map<RaftGroupId, Due>> messages = new LinkedHashMap<>();
-        for (StreamLogAppender appender : appenders) {
-            try {
-                take(appender, messages, nowNanos);
-            } catch (RuntimeException bug) {
-                // One group's failure must not cost other groups their leader.
-                LOG.error("{}: cannot build a heartbeat", appender, bug);
-            }
+        forEach(
+                appenders,
+                appender -> {
+                    if (!take(appender, aheadMillis, messages, nowNanos)) {
+                        appender.wakeIfDue();
+                    }
+                });
+        if (!messages.isEmpty()) {
+            // Heartbeats that leave together are due together, so most ticks need no message.
+            forEach(
+                    appenders,
+                    appender -> {
+                        Map<RaftGroupId, Due> message = messages.get(peer(appender));
+                        if (message != null && !message.containsKey(appender.group())) {
+                            take(appender, 2 * aheadMillis, messages, nowNanos);
+                        }
+                    });
         }
         messages.forEach(Peer::send);
         closeUnused(nowNanos);
     }
 
-    private void take(
-            StreamLogAppender appender, Map<Peer, Map<RaftGroupId, Due>> messages, long nowNanos) {
-        String address = appender.getFollower().getPeer().getAddress();
-        Peer peer = peers.computeIfAbsent(address, Peer::new);
+    private static void forEach(
+            Collection<StreamLogAppender> appenders, Consumer<StreamLogAppender> action) {
+        for (StreamLogAppender appender : appenders) {
+            try {
+                action.accept(appender);
+            } catch (RuntimeException bug) {
+                // One group's failure must not cost other groups their leader.
+                LOG.error("{}: cannot build a heartbeat", appender, bug);
+            }
+        }
+    }
+
+    private Peer peer(StreamLogAppender appender) {
+        return peers.computeIfAbsent(appender.getFollower().getPeer().getAddress(), Peer::new);
+    }
+
+    /// @return whether the appender's heartbeat was added to its peer's message
+    private boolean take(
+            StreamLogAppender appender,
+            long withinMillis,
+            Map<Peer, Map<RaftGroupId, Due>> messages,
+            long nowNanos) {
+        Peer peer = peer(appender);
         peer.usedNanos = nowNanos;
-        var message = messages.computeIfAbsent(peer, _ -> new LinkedHashMap<>());
+        int size = messages.getOrDefault(peer, Map.of()).size();
         AppendEntriesRequestProto heartbeat =
-                peer.isReady(nowNanos) && message.size() < CoalescedHeartbeats.HEARTBEATS_MAX
-                        ? appender.takeHeartbeat(aheadMillis)
+                peer.isReady(nowNanos) && size < CoalescedHeartbeats.HEARTBEATS_MAX
+                        ? appender.takeHeartbeat(withinMillis)
                         : null;
         if (heartbeat != null) {
-            message.put(appender.group(), new Due(appender, heartbeat));
-        } else {
-            appender.wakeIfDue();
+            messages.computeIfAbsent(peer, _ -> new LinkedHashMap<>())
+                    .put(appender.group(), new Due(appender, heartbeat));
         }
+        return heartbeat != null;
     }
 
     private void closeUnused(long nowNanos) {
@@ -129,9 +159,6 @@ final class HeartbeatCoalescer implements AutoCloseable {
         }
 
         void send(Map<RaftGroupId, Due> message) {
-            if (message.isEmpty()) {
-                return;
-            }
             waiting = true;
             metrics.heartbeatsSent(message.size());
             var call =

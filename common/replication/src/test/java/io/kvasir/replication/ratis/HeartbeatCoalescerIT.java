@@ -14,9 +14,11 @@ import io.kvasir.replication.ratis.transport.PeerChannels;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -95,13 +97,13 @@ final class HeartbeatCoalescerIT {
     }
 
     @Test
-    void groupsShareAMessage() {
-        AtomicInteger most = new AtomicInteger();
+    void idleGroupsShareOneMessagePerPeer() {
+        Deque<Integer> sizes = new ConcurrentLinkedDeque<>();
         ReplicationMetrics metrics =
                 new ReplicationMetrics() {
                     @Override
                     public void heartbeatsSent(int groups) {
-                        most.accumulateAndGet(groups, Math::max);
+                        sizes.addFirst(groups);
                     }
                 };
         try (TestCluster cluster = TestCluster.of(3, root, UnaryOperator.identity(), metrics)) {
@@ -111,9 +113,9 @@ final class HeartbeatCoalescerIT {
             }
             groups.forEach(
                     group -> cluster.nodes.values().forEach(node -> create(cluster, node, group)));
-            // One of three servers leads at least four of twelve groups, all due within a few
-            // ticks.
-            await().atMost(TestCluster.LONG).until(() -> most.get() > 1);
+            // A round has 26 heartbeats for at most six pairs of leader and peer.
+            await().atMost(TestCluster.LONG)
+                    .until(() -> sizes.stream().limit(30).mapToInt(size -> size).sum() >= 120);
         }
     }
 
