@@ -60,6 +60,6 @@ public final class HeartbeatBaselines {
         if (byNode.size() > state.nodes().size()) {
             byNode.keySet().retainAll(state.nodes().keySet());
         }
-        return state.level().has(Level.BULK_JOBS) ? latest.id : 0;
+        return state.level().has(Level.HEARTBEAT_DELTAS) ? latest.id : 0;
     }
 }

@@ -19,6 +19,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Assignment;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.internal.v1.TableRulesOrder;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +51,10 @@ public final class Assignments {
 
     private HeartbeatResponse kept;
     private @Nullable HeartbeatResponse fresh;
+
+    /// The decoded assignments of `fresh`; null until they are needed.
+    private @Nullable SequencedMap<PartitionId, Desired> decoded;
+
     private long freshNanos;
     private volatile Map<NodeId, Node> nodes;
 
@@ -95,6 +100,9 @@ public final class Assignments {
             return false;
         }
         boolean changed = !withoutVolatileFields(response).equals(withoutVolatileFields(kept));
+        if (!response.getAssignmentsList().equals(kept.getAssignmentsList())) {
+            decoded = null;
+        }
         fresh = response;
         freshNanos = nanoTime.getAsLong();
         kept = response;
@@ -136,12 +144,15 @@ public final class Assignments {
         if (fresh == null) {
             return Optional.empty();
         }
-        SequencedMap<PartitionId, Desired> desired = new LinkedHashMap<>();
-        for (Assignment assignment : fresh.getAssignmentsList()) {
-            Desired each = desired(assignment);
-            desired.put(each.partition().id(), each);
+        if (decoded == null) {
+            SequencedMap<PartitionId, Desired> desired = new LinkedHashMap<>();
+            for (Assignment assignment : fresh.getAssignmentsList()) {
+                Desired each = desired(assignment);
+                desired.put(each.partition().id(), each);
+            }
+            decoded = Collections.unmodifiableSequencedMap(desired);
         }
-        return Optional.of(desired);
+        return Optional.of(decoded);
     }
 
     synchronized Advice advice() {

@@ -1,10 +1,12 @@
 package io.kvasir.node.app;
 
 import io.kvasir.model.cluster.Node;
+import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.proposer.ClusterClock;
+import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.scrub.Scrubber;
 import io.kvasir.proto.ClusterCodec;
@@ -12,7 +14,11 @@ import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.internal.v1.NodeDelays;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,6 +39,7 @@ public final class HeartbeatExchange {
     private final ClusterMembership membership;
     private final Assignments assignments;
     private final KeyspaceSurvey survey;
+    private final Map<Replica, ReplicaSampler> samplers = new HashMap<>();
 
     /// Adds what the node reports about its process and its disk.
     private final Consumer<HeartbeatRequest.Builder> diagnostics;
@@ -40,7 +47,9 @@ public final class HeartbeatExchange {
     /// Held for a call to the control plane, and never while waiting for the disk.
     private final ReentrantLock calling = new ReentrantLock();
 
+    private final HeartbeatDeltas deltas = new HeartbeatDeltas();
     private @Nullable HeartbeatRequest last;
+    private Map<PartitionId, ReplicaSample> lastSamples = Map.of();
     private long lastNanos;
 
     public HeartbeatExchange(
@@ -67,13 +76,16 @@ public final class HeartbeatExchange {
 
     /// Exchanges a regular heartbeat, whose report and assignments may wait for the disk.
     public void reportTo(ControlPlaneLink link) {
-        HeartbeatRequest.Builder report = report(link);
+        boolean withInventory = link.isRejected();
+        SequencedMap<PartitionId, ReplicaSample> samples = sample(withInventory);
+        HeartbeatRequest.Builder report = report(link, withInventory);
         long sentNanos = link.nanoTime();
         Optional<HeartbeatResponse> response;
         calling.lock();
         try {
             last = report.build();
-            response = link.report(report);
+            lastSamples = samples;
+            response = deltas.exchange(report, samples, link::report);
             lastNanos = link.nanoTime();
         } finally {
             calling.unlock();
@@ -96,14 +108,12 @@ public final class HeartbeatExchange {
             ReplicaId self = new ReplicaId(node.id(), node.storageId());
             HeartbeatRequest.Builder report =
                     last.toBuilder()
-                            .clearReplicas()
-                            .addAllReplicas(Reports.interim(replicas, self, last.getReplicasList()))
                             .clearUses()
                             .addAllUses(capacity.report())
                             .clearHotKeys()
                             .setDelays(delays.get());
             membership.report(report);
-            link.report(report)
+            deltas.exchange(report, Reports.interim(replicas, self, lastSamples), link::report)
                     .filter(response -> response.getCluster() == report.getCluster())
                     .ifPresent(response -> acceptInMemory(response, sentNanos));
         } finally {
@@ -111,18 +121,22 @@ public final class HeartbeatExchange {
         }
     }
 
-    private HeartbeatRequest.Builder report(ControlPlaneLink link) {
-        boolean withInventory = link.isRejected();
+    private SequencedMap<PartitionId, ReplicaSample> sample(boolean detailed) {
+        ReplicaId self = new ReplicaId(node.id(), node.storageId());
+        long nowMs = clusterClock.millis();
+        samplers.keySet().retainAll(Set.copyOf(replicas.all()));
+        return Reports.all(
+                replicas,
+                replica ->
+                        samplers.computeIfAbsent(
+                                        replica, _ -> new ReplicaSampler(replica, self, indexes))
+                                .sample(nowMs, detailed));
+    }
+
+    private HeartbeatRequest.Builder report(ControlPlaneLink link, boolean withInventory) {
         HeartbeatRequest.Builder report =
                 HeartbeatRequest.newBuilder()
                         .setNode(ClusterCodec.toWire(node))
-                        .addAllReplicas(
-                                Reports.wire(
-                                        replicas,
-                                        new ReplicaId(node.id(), node.storageId()),
-                                        indexes,
-                                        clusterClock.millis(),
-                                        withInventory))
                         .putAllScrubs(scrubber.reports())
                         .addAllUses(capacity.report())
                         .addAllHotKeys(capacity.reportHotKeys())
@@ -149,7 +163,8 @@ public final class HeartbeatExchange {
         if (membership.isOwn(response)) {
             survey.forget();
             acceptInMemory(response, sentNanos);
-            assignments.accept(response.toBuilder().clearShares().clearScrubs().build());
+            assignments.accept(
+                    response.toBuilder().clearShares().clearScrubs().clearBaseline().build());
             scrubber.lead(response.getScrubsMap());
         }
     }

@@ -391,4 +391,13 @@ public final class IndexFeeder implements IndexBarriers {
         Task task = active.get(new Id(partition, index));
         return task == null ? 0 : task.feed.behindSinceMs();
     }
+
+    /// The partition's tables with an index that lacks a change.
+    public synchronized List<KeyspaceId> laggingTables(PartitionId partition) {
+        return active.values().stream()
+                .filter(task ->
+                        task.id.partition.equals(partition) && task.feed.behindSinceMs() > 0)
+                .map(task -> task.table)
+                .toList();
+    }
 }

@@ -9,7 +9,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.proto.internal.v1.ReplicaReport;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,8 @@ class ReportsIT {
             awaitDropped(nodes, CHILD);
 
             StorageNode node = nodes.node("n1");
-            assertThat(Reports.interim(node.replicas(), node.self(), List.of()))
+            assertThat(Reports.interim(node.replicas(), node.self(), Map.of()).values())
+                    .map(sample -> sample.since(ReplicaSample.NONE))
                     .filteredOn(report -> report.getDroppedKeyspacesCount() > 0)
                     .extracting(ReplicaReport::getPartition)
                     .containsExactly(PARENT.value());

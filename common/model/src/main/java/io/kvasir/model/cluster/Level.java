@@ -82,6 +82,9 @@ public record Level(int value) implements Comparable<Level> {
     /// Idle tables share the leases and cuts of point-in-time recovery and of replication.
     public static final Level IDLE_TABLES = BULK_JOBS;
 
+    /// Heartbeats report only the tables that have changed.
+    public static final Level HEARTBEAT_DELTAS = BULK_JOBS;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = BULK_JOBS;
 
