@@ -126,7 +126,8 @@ final class Reports {
                         .setTerm(status.leadership().term())
                         .setAppliedIndex(state.applied().index())
                         .setCommitIndex(status.commitIndex())
-                        .setCopiedBytes(replica.copiedBytes());
+                        .setCopiedBytes(replica.copiedBytes())
+                        .setReadUnits(replica.load().readRate());
         switch (state.merging().orElse(null)) {
             case Merging.Sealed(PartitionId into, Epoch epoch) ->
                     report.setSeal(
@@ -136,8 +137,7 @@ final class Reports {
         }
 
         if (leads(status)) {
-            report.setReadUnits(replica.load().readRate())
-                    .setWriteUnits(replica.load().writeRate())
+            report.setWriteUnits(replica.load().writeRate())
                     .setLoadSettled(replica.load().isSettled())
                     .setLoadNotDivisible(replica.load().notDivisible());
             for (Member member : status.members()) {

@@ -215,6 +215,14 @@ class ThreeNodesIT {
                         assertThat(read.hasError()).as(read.toString()).isFalse();
                         assertThat(read.getItems(0).getFound()).isTrue();
                         assertThat(read.getStalenessMs()).isPositive();
+                        Replica replica = nodes.replicaOf(name, PARTITION);
+                        var report =
+                                Reports.summary(
+                                        replica,
+                                        replica.status(),
+                                        replica.state(),
+                                        nodes.node(name).self());
+                        assertThat(report.getReadUnits()).as("reported load").isPositive();
                     });
         }
     }
