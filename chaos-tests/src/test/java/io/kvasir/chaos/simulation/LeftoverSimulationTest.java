@@ -179,7 +179,7 @@ class LeftoverSimulationTest {
         @Override
         protected void afterFault(int step) {
             pause(600);
-            if (!nodes.level().has(Level.BULK_JOBS)) {
+            if (!nodes.level().has(Level.PRUNED_TABLES)) {
                 assertThat(nodes.leaders())
                         .allMatch(leader ->
                                 KEPT.stream()

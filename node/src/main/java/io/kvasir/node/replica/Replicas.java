@@ -530,7 +530,7 @@ public final class Replicas {
     /// Deletes obsolete rules and tombstones, and ends the retention of changes. Blocks on disk
     /// I/O.
     public void sweepRetention() {
-        if (level().has(Level.BULK_JOBS)) {
+        if (level().has(Level.PRUNED_TABLES)) {
             sweep(replica -> replica.leadership().ready(), ForeignTableSweeps::sweep);
         }
         // Use the conservative TTL clock: changes trimmed by a fast clock cannot be restored.

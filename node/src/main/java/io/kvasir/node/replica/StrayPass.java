@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class StrayPass {
     static final int KEYS_PER_WRITE_MAX = 4000;
     private static final long BATCH_BYTES_MAX = 4L << 20;
-    private static final long SLICE_BYTES_MAX = 256L << 20;
+    static final long SLICE_BYTES_MAX = 256L << 20;
 
     /// Less is not worth a flush.
     private static final long COMPACTED_BYTES_MIN = 64L << 10;
 
     private final Replica replica;
     private final PartitionState state;
+    private final long sliceBytes;
     private final Deque<Place> places = new ArrayDeque<>();
     private @Nullable KeyRange uncompacted;
 
@@ -46,9 +47,10 @@ final class StrayPass {
     private record Place(KeyRange range, Optional<Bytes> last) {}
 
     /// @param state a state in which strays may be deleted
-    StrayPass(Replica replica, PartitionState state) {
+    StrayPass(Replica replica, PartitionState state, long sliceBytes) {
         this.replica = replica;
         this.state = state;
+        this.sliceBytes = sliceBytes;
         StrayEntries.ofForeignTables(state.range())
                 .forEach(range -> places.add(new Place(range, Optional.empty())));
         StrayEntries.BY_TIME.forEach(this::addDroppedTables);
@@ -108,7 +110,7 @@ final class StrayPass {
             return isDeleted ? places.removeFirst().range : null;
         }
         KeyRange rest = place.range;
-        for (long bytes = 0; bytes < SLICE_BYTES_MAX; ) {
+        for (long bytes = 0; bytes < sliceBytes; ) {
             Batch batch = new Batch(place.last.get());
             replica.store().scan(rest, Direction.FORWARD, Tier.BULK, batch);
             if (!write(batch.deletions) || !task.pause()) {

@@ -45,7 +45,7 @@ final class StraySweeps {
         }
         StrayPass pass = passes.get(replica.partition());
         if (pass == null || !pass.isFor(replica, state)) {
-            pass = new StrayPass(replica, state);
+            pass = new StrayPass(replica, state, StrayPass.SLICE_BYTES_MAX);
             passes.put(replica.partition(), pass);
         }
         return pass.step(pacer.begin(Priority.NORMAL), compactor);

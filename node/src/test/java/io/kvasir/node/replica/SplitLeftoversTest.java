@@ -304,9 +304,26 @@ class SplitLeftoversTest {
     }
 
     @Test
+    void cleansALongLogInSlices() {
+        finish(logSplit());
+        List<KeyRange> slices = new ArrayList<>();
+        StrayPass pass = new StrayPass(parent, parent.state(), 1);
+        while (!StrayEntries.isClean(parent.store(), parent.state())) {
+            assertThat(
+                            pass.step(
+                                    pacer.begin(Priority.NORMAL),
+                                    (id, slice) ->
+                                            slices.add(slice) && reclaimer.compact(id, slice)))
+                    .isTrue();
+        }
+        assertThat(slices).filteredOn(ChangeRecord.ofTable(SHARED)::overlaps).hasSize(2);
+        assertHoldsOnlyItsHalf(parent);
+    }
+
+    @Test
     void passThatAMergeOvertakesDeletesNothing() {
         Replica child = finish(logSplit());
-        StrayPass pass = new StrayPass(parent, parent.state());
+        StrayPass pass = new StrayPass(parent, parent.state(), 1);
         apply(
                 Merges.begin(
                         machine.state(), machine.state().epoch(), CHILD, child.state().range(), 1));

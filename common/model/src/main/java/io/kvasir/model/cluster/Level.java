@@ -85,6 +85,9 @@ public record Level(int value) implements Comparable<Level> {
     /// Heartbeats report only the tables that have changed.
     public static final Level HEARTBEAT_DELTAS = BULK_JOBS;
 
+    /// Partitions delete the rules and drop markers of tables outside their range.
+    public static final Level PRUNED_TABLES = BULK_JOBS;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = BULK_JOBS;
 

@@ -161,6 +161,9 @@ class ChangeLogTest {
         assertThat(due(0)).isZero();
         assertThat(due(START_MS + 99_000)).isZero();
         assertThat(due(START_MS + 110_000)).isEqualTo(old);
+        assertThat(LogTrims.expiryMs(LOGGED.log().orElseThrow(), old))
+                .isEqualTo(START_MS + 102_000);
+        assertThat(due(START_MS + 102_000)).isEqualTo(old);
 
         leader.exclusive(state -> LogTrims.trim(state, TABLE, old));
         leader.replica.write(
