@@ -8,6 +8,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.internal.v1.BulkScanRequest;
@@ -29,6 +30,7 @@ import io.kvasir.routing.execute.bulk.LeadingPartRun;
 import io.kvasir.routing.execute.bulk.LeadingPartRun.Call;
 import io.kvasir.routing.execute.bulk.LeadingPartRun.Part;
 import io.kvasir.routing.execute.bulk.LoadRun;
+import io.kvasir.routing.execute.bulk.LogWatchRun;
 import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.execute.call.PartitionCalls;
 import io.kvasir.routing.execute.call.RetrySchedule;
@@ -43,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -140,6 +143,17 @@ final class RoutedBulkStorage implements BulkStorage {
             throw locked.failure().toException();
         }
         execution.network().await(over);
+    }
+
+    @Override
+    public Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline) {
+        return execution.network().await(LogWatchRun.cut(execution, positions, deadline));
+    }
+
+    @Override
+    public Set<KeyspaceId> awaitChanges(
+            Map<KeyspaceId, Long> positions, Duration waitMax, Deadline deadline) {
+        return execution.network().await(LogWatchRun.poll(execution, positions, waitMax, deadline));
     }
 
     @Override

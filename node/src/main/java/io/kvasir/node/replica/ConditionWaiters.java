@@ -31,7 +31,7 @@ final class ConditionWaiters {
         }
     }
 
-    /// @return true once the condition holds; false on timeout
+    /// @return true once the condition holds; false on timeout. Completing it ends the wait.
     CompletableFuture<Boolean> until(BooleanSupplier condition, long nanosMax, Timers timers) {
         if (condition.getAsBoolean() || nanosMax <= 0) {
             return CompletableFuture.completedFuture(condition.getAsBoolean());
@@ -40,7 +40,9 @@ final class ConditionWaiters {
         waiters.add(waiter);
         // The condition may have become true before the waiter was registered.
         changed();
-        return timers.completeOnTimeout(waiter.notified(), false, nanosMax)
-                .whenComplete((_, _) -> waiters.remove(waiter));
+        var _ =
+                timers.completeOnTimeout(waiter.notified(), false, nanosMax)
+                        .whenComplete((_, _) -> waiters.remove(waiter));
+        return waiter.notified();
     }
 }

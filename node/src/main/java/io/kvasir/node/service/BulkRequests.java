@@ -11,6 +11,7 @@ import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.bulk.Cuts;
+import io.kvasir.node.partition.bulk.IdleLogs;
 import io.kvasir.node.partition.bulk.LogPages;
 import io.kvasir.node.partition.bulk.ScanPages;
 import io.kvasir.node.partition.command.CommandOutcome;
@@ -33,13 +34,20 @@ import io.kvasir.proto.internal.v1.PartitionRange;
 import io.kvasir.proto.internal.v1.PartitionRef;
 import io.kvasir.proto.internal.v1.ReadLogRequest;
 import io.kvasir.proto.internal.v1.ReadLogResponse;
+import io.kvasir.proto.internal.v1.WatchLogsRequest;
+import io.kvasir.proto.internal.v1.WatchLogsResponse;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of cuts, change log reads, bulk scans and loads. Throughput limits do not apply to
@@ -57,8 +65,11 @@ final class BulkRequests {
         this.reads = reads;
     }
 
-    /// The leader of a key range within one table.
-    private record Target(Replica replica, PartitionRef partition, KeyRange keys) {
+    /// The leader of a key range.
+    ///
+    /// @param isOneTable false for a watch, whose keys are of many tables
+    private record Target(
+            Replica replica, PartitionRef partition, KeyRange keys, boolean isOneTable) {
         KeyspaceId table() {
             return GlobalKey.keyspaceOf(keys.start());
         }
@@ -70,9 +81,14 @@ final class BulkRequests {
                 || !GlobalKey.keyspaceRange(GlobalKey.keyspaceOf(keys.start())).contains(keys)) {
             throw new InvalidArgumentException("the range " + keys + " is not within one table");
         }
+        return leader(range, keys, true, caller);
+    }
+
+    private CompletableFuture<Target> leader(
+            PartitionRange range, KeyRange keys, boolean isOneTable, IncomingCall caller) {
         return access.leader(range.getPartition(), List.of(keys), caller)
                 .thenCompose(Access::afterBarrier)
-                .thenApply(replica -> new Target(replica, range.getPartition(), keys));
+                .thenApply(replica -> new Target(replica, range.getPartition(), keys, isOneTable));
     }
 
     /// Returns the partition's state, provided that it still holds the keys.
@@ -82,7 +98,7 @@ final class BulkRequests {
         if (!state.range().contains(target.keys)) {
             throw access.moved(List.of(target.keys));
         }
-        if (state.isDropped(target.table())) {
+        if (target.isOneTable && state.isDropped(target.table())) {
             throw new RejectedException(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
         }
         return state;
@@ -98,7 +114,7 @@ final class BulkRequests {
         Supplier<Paced<T>> paced =
                 () -> new Paced<>(pacer.begin(priority), DiskReads.of(replica, read));
         return reads.<Paced<T>>run(
-                        target.table().value(),
+                        target.isOneTable ? target.table().value() : 0,
                         DiskReads.PAGE,
                         caller,
                         tier -> tier == Tier.CACHE ? Optional.empty() : Optional.of(paced.get()))
@@ -125,9 +141,7 @@ final class BulkRequests {
 
     private CompletableFuture<CutResponse> cut(
             CutRequest request, Target target, IncomingCall caller) {
-        if (!target.replica.proposer().acceptsCommands()) {
-            throw new RejectedException(ErrorCode.REJECTED, "the leader is not ready for a cut");
-        }
+        requireReady(target);
         long leadMs =
                 HybridTime.millis(request.getVersionMin()) - target.replica.proposer().wallMillis();
         if (request.getVersionMin() > state(target).hybridTime()
@@ -153,6 +167,12 @@ final class BulkRequests {
                     }
                     return cut;
                 });
+    }
+
+    private static void requireReady(Target target) {
+        if (!target.replica.proposer().acceptsCommands()) {
+            throw new RejectedException(ErrorCode.REJECTED, "the leader is not ready for a cut");
+        }
     }
 
     /// An exclusive entry, so the state matches the store while the locks are read.
@@ -243,6 +263,102 @@ final class BulkRequests {
                     "the change log was trimmed or disabled after version " + after);
         }
         return state;
+    }
+
+    CompletableFuture<WatchLogsResponse> watchLogs(WatchLogsRequest request, IncomingCall caller) {
+        PartitionRange range = request.getRange();
+        Map<KeyspaceId, Long> positions = new LinkedHashMap<>();
+        request.getPositionsMap()
+                .forEach((table, position) -> positions.put(new KeyspaceId(table), position));
+        long waitNanos = TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getWaitMs()));
+        return leader(range, ClusterCodec.range(range.getStart(), range.getEnd()), false, caller)
+                .thenCompose(target ->
+                        request.getCut()
+                                ? cutIdle(target, positions, caller)
+                                : awaitChanges(target, positions, waitNanos, caller))
+                .thenApply(WatchLogsResponse.Builder::build);
+    }
+
+    /// Reads the logs after the entry, so that writes do not wait for it.
+    private CompletableFuture<WatchLogsResponse.Builder> cutIdle(
+            Target target, Map<KeyspaceId, Long> positions, IncomingCall caller) {
+        requireReady(target);
+        AtomicReference<PartitionState> atCut = new AtomicReference<>();
+        SystemCommand command =
+                SystemCommand.exclusive((state, _, _) -> {
+                    atCut.set(state);
+                    return Cuts.ENTRY;
+                });
+        return target.replica
+                .proposer()
+                .submit(command, caller.deadlineNanos())
+                .thenCompose(done -> {
+                    PartitionState state = atCut.get();
+                    if (!done || state == null) {
+                        throw new RejectedException(
+                                ErrorCode.REJECTED, "the cut was not committed");
+                    }
+                    return changed(target, positions, state.locks() > 0, caller)
+                            .thenApply(response -> response.setClosed(state.hybridTime()));
+                });
+    }
+
+    private CompletableFuture<WatchLogsResponse.Builder> awaitChanges(
+            Target target, Map<KeyspaceId, Long> positions, long waitNanos, IncomingCall caller) {
+        return changed(target, positions, false, caller)
+                .thenCompose(first -> {
+                    long left =
+                            first.getChangedCount() > 0 || positions.isEmpty()
+                                    ? 0
+                                    : Math.min(waitNanos, caller.timeLeftNanos() * 9 / 10);
+                    return left <= 0
+                            ? CompletableFuture.completedFuture(first)
+                            : anyChange(target.replica, positions, left)
+                                    .thenCompose(isWoken ->
+                                            isWoken
+                                                    ? changed(target, positions, false, caller)
+                                                    : CompletableFuture.completedFuture(first));
+                });
+    }
+
+    private static CompletableFuture<Boolean> anyChange(
+            Replica replica, Map<KeyspaceId, Long> positions, long nanosMax) {
+        List<CompletableFuture<Boolean>> waits =
+                positions.entrySet().stream()
+                        .map(log -> replica.changes(log.getKey(), log.getValue(), nanosMax))
+                        .toList();
+        return CompletableFuture.anyOf(waits.toArray(CompletableFuture[]::new))
+                .thenApply(first -> {
+                    waits.forEach(wait -> wait.complete(false));
+                    return first.equals(true);
+                });
+    }
+
+    private CompletableFuture<WatchLogsResponse.Builder> changed(
+            Target target, Map<KeyspaceId, Long> positions, boolean orLocked, IncomingCall caller) {
+        Supplier<Set<KeyspaceId>> read =
+                () ->
+                        positions.entrySet().stream()
+                                .filter(log ->
+                                        IdleLogs.hasChange(
+                                                target.replica.store(),
+                                                log.getKey(),
+                                                log.getValue(),
+                                                orLocked))
+                                .map(Map.Entry::getKey)
+                                .collect(Collectors.toSet());
+        return read(target, Priority.HIGH, caller, read)
+                .thenApply(written -> {
+                    PartitionState state = state(target);
+                    WatchLogsResponse.Builder response = WatchLogsResponse.newBuilder();
+                    positions.forEach((table, position) -> {
+                        if (written.contains(table)
+                                || !IdleLogs.isRecording(state, table, position)) {
+                            response.addChanged(table.value());
+                        }
+                    });
+                    return response;
+                });
     }
 
     CompletableFuture<BulkScanResponse> scan(BulkScanRequest request, IncomingCall caller) {

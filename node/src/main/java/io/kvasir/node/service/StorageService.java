@@ -37,6 +37,8 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
+import io.kvasir.proto.internal.v1.WatchLogsRequest;
+import io.kvasir.proto.internal.v1.WatchLogsResponse;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.v1.Consistency;
@@ -67,6 +69,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                     StorageGrpc.getListChangedMethod().getFullMethodName(),
                     StorageGrpc.getCutMethod().getFullMethodName(),
                     StorageGrpc.getReadLogMethod().getFullMethodName(),
+                    StorageGrpc.getWatchLogsMethod().getFullMethodName(),
                     StorageGrpc.getBulkScanMethod().getFullMethodName(),
                     StorageGrpc.getLoadMethod().getFullMethodName(),
                     StorageGrpc.getReadChangesMethod().getFullMethodName());
@@ -329,6 +332,16 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 responder.budgeted(observer, caller -> bulk.readLog(request, caller)),
                 error -> ReadLogResponse.newBuilder().setError(error).build(),
                 ReadLogResponse::getError);
+    }
+
+    @Override
+    public void watchLogs(WatchLogsRequest request, StreamObserver<WatchLogsResponse> observer) {
+        responder.respond(
+                "watch_logs",
+                observer,
+                caller -> bulk.watchLogs(request, caller),
+                error -> WatchLogsResponse.newBuilder().setError(error).build(),
+                WatchLogsResponse::getError);
     }
 
     @Override

@@ -43,8 +43,11 @@ import io.kvasir.routing.events.RoutingEvents;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -141,7 +144,7 @@ class BulkStorageIT {
     /// This table has the highest keyspace, so the others stay in the first partition.
     @Test
     void logAndScanAgreeAcrossPagesAndASplit() {
-        KeyspaceId table = new KeyspaceId(9);
+        KeyspaceId table = new KeyspaceId(99);
         KeyRange keys = setRules(table, 1, 3600, 0, WriteMode.WRITE_MODE_FILLING);
         long start = bulk.cut(keys, 0, 1, deadline()).getFirst().present();
         List<ItemRecord> records =
@@ -167,6 +170,40 @@ class BulkStorageIT {
                 .hasSize(1500)
                 .allMatch(record -> logged.contains(record.getKey()))
                 .allMatch(record -> record.getSizeBytes() == 2001);
+    }
+
+    @Test
+    void oneEntryCutsAllIdleLogsAndAWriteEndsTheirPoll() {
+        Map<KeyspaceId, Long> positions = new HashMap<>();
+        for (int i = 20; i < 40; i++) {
+            KeyRange keys = setRules(new KeyspaceId(i), 1, 3600, 0, WriteMode.WRITE_MODE_OPEN);
+            positions.put(new KeyspaceId(i), bulk.cut(keys, 0, 1, deadline()).getFirst().present());
+        }
+        Map<KeyspaceId, Long> closed = bulk.cutIdle(positions, deadline());
+        assertThat(closed).containsOnlyKeys(positions.keySet());
+        assertThat(Set.copyOf(closed.values()))
+                .as("each entry has its own version")
+                .hasSize(1)
+                .allMatch(version -> version > Collections.max(positions.values()));
+        assertThat(bulk.awaitChanges(closed, Duration.ofMillis(1), deadline())).isEmpty();
+
+        KeyspaceId written = new KeyspaceId(20);
+        var poll =
+                CompletableFuture.supplyAsync(
+                        () -> bulk.awaitChanges(closed, TestNodes.TIMEOUT, deadline()));
+        bulk.replicate(
+                0,
+                List.of(record(written, 1).setOrigin(2).setVersion(closed.get(written)).build()),
+                deadline());
+        assertThat(poll.join()).containsExactly(written);
+
+        KeyspaceId trimmed = new KeyspaceId(21);
+        KeyspaceId deleted = new KeyspaceId(22);
+        positions.put(trimmed, 1L);
+        setRules(deleted, 2, 3600, 0, WriteMode.WRITE_MODE_FROZEN);
+        assertThat(bulk.cutIdle(positions, deadline()))
+                .hasSize(17)
+                .doesNotContainKeys(written, trimmed, deleted);
     }
 
     @Test

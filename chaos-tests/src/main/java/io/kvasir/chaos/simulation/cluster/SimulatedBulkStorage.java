@@ -2,7 +2,9 @@ package io.kvasir.chaos.simulation.cluster;
 
 import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ItemRecord;
@@ -14,7 +16,9 @@ import io.kvasir.routing.bulk.ScanPage;
 import io.kvasir.routing.events.RoutingEvents;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The bulk reads of a real router, in virtual time. A call runs the simulation until it can
 /// return. Pages end early at random.
@@ -42,6 +46,20 @@ public abstract class SimulatedBulkStorage implements BulkStorage {
     @Override
     public List<Cut> cut(KeyRange range, long closedMin, long rulesVersionMin, Deadline deadline) {
         return router.core.bulk().cut(range, closedMin, rulesVersionMin, begin(range));
+    }
+
+    @Override
+    public Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline) {
+        positions.keySet().forEach(table -> beforeCall(GlobalKey.keyspaceRange(table)));
+        return router.core.bulk().cutIdle(positions, router.host.deadline(timeout));
+    }
+
+    @Override
+    public Set<KeyspaceId> awaitChanges(
+            Map<KeyspaceId, Long> positions, Duration waitMax, Deadline deadline) {
+        return router.core
+                .bulk()
+                .awaitChanges(positions, Duration.ZERO, router.host.deadline(timeout));
     }
 
     @Override

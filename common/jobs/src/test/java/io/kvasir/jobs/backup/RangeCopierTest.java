@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,17 @@ class RangeCopierTest {
     /// A log with one change per page, of which every fourth read fails.
     private static final class FlakyLog implements BulkStorage {
         private int reads;
+
+        @Override
+        public Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public Set<KeyspaceId> awaitChanges(
+                Map<KeyspaceId, Long> positions, Duration waitMax, Deadline deadline) {
+            throw new AssertionError();
+        }
 
         @Override
         public LogPage readLog(LogRead read, Deadline deadline) {

@@ -2,9 +2,13 @@ package io.kvasir.routing.bulk;
 
 import io.grpc.Deadline;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /// Bulk access to a table by ranges of global keys, whatever the table's state and outside its
 /// throughput limits. A range must lie within one table.
@@ -21,6 +25,21 @@ public interface BulkStorage {
     ///   rules; with 0, only until they have a log
     /// @return cuts that tile the range, in key order
     List<Cut> cut(KeyRange range, long closedMin, long rulesVersionMin, Deadline deadline);
+
+    /// Cuts the logs of many tables with one entry in each partition. Never fails.
+    ///
+    /// @param positions a log position for each table
+    /// @return the tables without a change after their positions, each with the version up to which
+    ///   none can commit any more. Tables that are locked, trimmed, not writable or unavailable are
+    ///   left out.
+    Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline);
+
+    /// Waits for a change after any of the positions, with one request to each partition. Never
+    /// fails.
+    ///
+    /// @return some of the tables that have changed, or are trimmed, not writable or unavailable
+    Set<KeyspaceId> awaitChanges(
+            Map<KeyspaceId, Long> positions, Duration waitMax, Deadline deadline);
 
     /// Reads about 1 MB of the log from the partition that holds the start of the range. Fails with
     /// `TRIMMED` if the log was trimmed, or was off, at any time after the position.

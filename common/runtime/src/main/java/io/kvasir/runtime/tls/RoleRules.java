@@ -67,6 +67,7 @@ final class RoleRules extends ServerTransportFilter implements ServerInterceptor
                         StorageGrpc.getPassFeedMethod(),
                         StorageGrpc.getCutMethod(),
                         StorageGrpc.getReadLogMethod(),
+                        StorageGrpc.getWatchLogsMethod(),
                         StorageGrpc.getBulkScanMethod(),
                         StorageGrpc.getLoadMethod())
                 .forEach(method -> roles.put(method.getFullMethodName(), Role.ROUTER));

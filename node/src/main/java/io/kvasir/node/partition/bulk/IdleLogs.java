@@ -1,0 +1,52 @@
+package io.kvasir.node.partition.bulk;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.stream.ChangeRecord;
+import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreReader.Direction;
+import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.internal.v1.WriteMode;
+
+/// The checks that a table's change log ends at a position. They seek, and decode no record.
+public final class IdleLogs {
+    private IdleLogs() {}
+
+    /// Whether the store has a change of the table after a position.
+    ///
+    /// @param orLock whether a lock counts too, because its transaction can commit below a cut
+    public static boolean hasChange(
+            StoreReader store, KeyspaceId table, long position, boolean orLock) {
+        // Locks come first: the entry that releases one also writes its change record.
+        return (orLock && hasAny(store, Space.TXN.range(GlobalKey.keyspaceRange(table))))
+                || hasAny(
+                        store,
+                        ChangeRecord.ofTable(
+                                table, ChangeRecord.position(position + 1, Bytes.EMPTY)));
+    }
+
+    /// Whether the table is writable, and its log would have any change after a position. Check it
+    /// after reading the store.
+    public static boolean isRecording(PartitionState state, KeyspaceId table, long position) {
+        return !state.isDropped(table)
+                && LogPages.covers(state, table, position)
+                && state.tables().bulk(table).writeMode() == WriteMode.WRITE_MODE_OPEN;
+    }
+
+    private static boolean hasAny(StoreReader store, KeyRange keys) {
+        boolean[] isFound = {false};
+        store.scan(
+                keys,
+                Direction.FORWARD,
+                Tier.DISK,
+                (_, _) -> {
+                    isFound[0] = true;
+                    return false;
+                });
+        return isFound[0];
+    }
+}
