@@ -152,7 +152,7 @@ public final class ControlPlane implements AutoCloseable {
                 tls,
                 new TlsReports(config.id(), tls::status),
                 new Servers(cluster, addresses, own, tls.credentials()),
-                new RouterLinks(),
+                new RouterLinks(() -> stateMachine.state().level()),
                 client,
                 stateMachine,
                 replication,

@@ -19,6 +19,8 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.ConsoleCall;
 import io.kvasir.proto.internal.v1.ConsoleResult;
+import io.kvasir.proto.internal.v1.GetLevelRequest;
+import io.kvasir.proto.internal.v1.GetLevelResponse;
 import io.kvasir.proto.internal.v1.RouterLinkGrpc;
 import io.kvasir.proto.internal.v1.RouterMessage;
 import io.kvasir.proto.internal.v1.RouterReport;
@@ -39,6 +41,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// The routers that are attached to this control plane, with their traffic.
@@ -56,7 +59,12 @@ public final class RouterLinks
     private final TrafficHistory traffic = new TrafficHistory();
     private final AtomicLong ids = new AtomicLong();
     private final Semaphore calls = new Semaphore(CALLS_MAX);
+    private final Supplier<Level> clusterLevel;
     private volatile boolean isClosed;
+
+    public RouterLinks(Supplier<Level> clusterLevel) {
+        this.clusterLevel = clusterLevel;
+    }
 
     @Override
     public ServerServiceDefinition bindService() {
@@ -91,6 +99,17 @@ public final class RouterLinks
             link.onCompleted();
         }
         return link;
+    }
+
+    @Override
+    public void getLevel(GetLevelRequest request, StreamObserver<GetLevelResponse> reply) {
+        int level =
+                reports().stream()
+                        .filter(report -> report.getServer().getAlive())
+                        .mapToInt(RouterReport::getBuildLevel)
+                        .reduce(clusterLevel.get().value(), Math::min);
+        reply.onNext(GetLevelResponse.newBuilder().setLevel(level).build());
+        reply.onCompleted();
     }
 
     public List<ServerInfo> routers() {

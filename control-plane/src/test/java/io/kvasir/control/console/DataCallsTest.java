@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.runtime.http.Page;
 import java.net.InetAddress;
@@ -50,7 +51,14 @@ class DataCallsTest {
                         false,
                         Optional.empty());
 
-        assertThat(DataCalls.call(method, request, access, new RouterLinks()).json().array())
+        assertThat(
+                        DataCalls.call(
+                                        method,
+                                        request,
+                                        access,
+                                        new RouterLinks(() -> Level.OF_BUILD))
+                                .json()
+                                .array())
                 .asString(UTF_8)
                 .contains(result);
     }
