@@ -4,6 +4,7 @@ import io.kvasir.jobs.Job;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.region.Coordinator;
+import io.kvasir.jobs.region.IdleLinks;
 import io.kvasir.jobs.region.Link;
 import io.kvasir.jobs.region.LocalPeer;
 import io.kvasir.jobs.region.Membership;
@@ -17,6 +18,8 @@ import io.kvasir.proto.internal.v1.PeerPage;
 import io.kvasir.proto.internal.v1.PeerReadRequest;
 import io.kvasir.proto.internal.v1.PeerReport;
 import io.kvasir.proto.internal.v1.PeerRoute;
+import io.kvasir.proto.internal.v1.PeerWatchRequest;
+import io.kvasir.proto.internal.v1.PeerWatchResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -69,6 +72,9 @@ final class SimulatedRouters {
                 world.attempt(link::cut);
             }
             advance(link);
+            if (world.random.nextInt(6) == 0) {
+                skipIfIdle(job, link);
+            }
             if (!world.faultOneIn(2)) {
                 region.jobs().update(Link.JOB, job.id(), _ -> link.state());
             }
@@ -87,6 +93,17 @@ final class SimulatedRouters {
 
     private Link link(Job job) {
         return new Link(region, job.state(LinkState.parser()));
+    }
+
+    private void skipIfIdle(Job job, Link link) {
+        IdleLinks idle =
+                new IdleLinks(region, job.state(LinkState.parser()).getRoute().getRegion());
+        IdleLinks.Watch watch = idle.offer(link);
+        if (world.faultOneIn(2)) {
+            world.write(world.any(world.all));
+        }
+        idle.cut();
+        watch.advanceLink();
     }
 
     private void advance(Link link) {
@@ -128,6 +145,11 @@ final class SimulatedRouters {
         @Override
         public PeerPage readLog(PeerReadRequest request) {
             return send(peer -> peer.readLog(request));
+        }
+
+        @Override
+        public PeerWatchResponse watchLogs(PeerWatchRequest request) {
+            return send(peer -> peer.watchLogs(request));
         }
     }
 }

@@ -53,7 +53,7 @@ class PeerErrorsTest {
                 .withStatus(
                         TableReplica.getDefaultInstance(),
                         replica.routeTo(replica.peers().getFirst()),
-                        0)
+                        linked)
                 .getError();
     }
 

@@ -31,6 +31,7 @@ import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.model.table.TableChange;
+import io.kvasir.proto.internal.v1.StoredJob;
 import io.kvasir.proto.v1.TableReplica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,7 +60,8 @@ class MultiActiveIT {
             """
             {"users": {
               "admin": {"keys": [{"id": "ADMIN", "secret": "SECRET"}], "policies": {"all": {
-                "Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}}},
+                "Statement": {"Effect": "Allow", "Action": "*",
+                  "Resource": ["*", "arn:aws:dynamodb:*:*:table/kvasir.jobs"]}}}},
               "link": {"keys": [{"id": "LINK", "secret": "SECRET"}], "policies": {"link": {
                 "Statement": {"Effect": "Allow",
                   "Action": ["kvasir:Replicate", "kvasir:ManageReplica"],
@@ -306,6 +308,57 @@ class MultiActiveIT {
             await(() -> assertThat(region.replicas("Both").list().getReplicasList()).isEmpty());
             assertThat(items(region, Scan.of("Both"))).containsExactly(item);
         }
+    }
+
+    @Test
+    @Tag("soak")
+    void idleTablesWakeForWritesSettingsRemovalsAndFailures() throws Exception {
+        List<String> tables = List.of("IdleWritten", "IdleChanged", "IdleRemoved", "IdleCut");
+        for (String table : tables) {
+            us.createTable(table, KEYS);
+            replicate(table);
+        }
+        // A link and a coordinator for each table.
+        await(() ->
+                assertThat(List.of(us, eu))
+                        .allMatch(region -> idleJobs(region, "Idle").size() == 2 * tables.size()));
+
+        Item item = put(us, "IdleWritten", item(1, US));
+        eu.updateExpiry("IdleChanged", Optional.of("until"));
+        us.replicas("IdleRemoved").remove(EU);
+        await(() -> assertThat(items(eu, Scan.of("IdleWritten"))).containsExactly(item));
+        await(() ->
+                assertThat(us.describeExpiry("IdleChanged").status())
+                        .isEqualTo(Expiry.Status.ENABLED));
+        await(() -> assertThat(eu.listTables()).doesNotContain("IdleRemoved"));
+        assertThat(idleJobs(eu, "IdleCut")).hasSize(2);
+        assertThat(eu.replicas("IdleCut").list().getReplicasList())
+                .allMatch(replica -> replica.getLagMs() == 0);
+
+        regions.links().cut();
+        put(us, "IdleCut", item);
+        await(() ->
+                assertThat(eu.replicas("IdleCut").list().getReplicasList())
+                        .anyMatch(replica ->
+                                replica.getLagMs() > 0 && !replica.getError().isEmpty()));
+        regions.links().heal();
+        await(() -> assertThat(items(eu, Scan.of("IdleCut"))).containsExactly(item));
+    }
+
+    private static List<StoredJob> idleJobs(KvasirClient region, String table) {
+        List<StoredJob> jobs = new ArrayList<>();
+        for (Item item : items(region, Scan.of("kvasir.jobs"))) {
+            try {
+                jobs.add(
+                        StoredJob.parseFrom(
+                                ((AttributeValue.BinaryValue) item.get("job")).value().array()));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        jobs.removeIf(job ->
+                job.getSharedLease().isEmpty() || !job.getState().toStringUtf8().contains(table));
+        return jobs;
     }
 
     @Test

@@ -14,6 +14,9 @@ public record Job(StoredJob stored) {
     /// Leaves space for the other fields in one item.
     public static final int STATE_BYTES_MAX = 350 * 1024;
 
+    /// The identity of a job.
+    public record Key(String kind, String id) {}
+
     public enum Status {
         RUNNING,
         SUCCEEDED,
@@ -42,6 +45,15 @@ public record Job(StoredJob stored) {
 
     public String id() {
         return stored.getId();
+    }
+
+    public Key key() {
+        return new Key(kind(), id());
+    }
+
+    /// Whether its handler waits under a [SharedLease].
+    public boolean isIdle() {
+        return !stored.getSharedLease().isEmpty();
     }
 
     public Status status() {
@@ -98,7 +110,7 @@ public record Job(StoredJob stored) {
                                                 / stored.getDonePerSecond())));
     }
 
-    boolean isDueAt(Instant now) {
+    public boolean isDueAt(Instant now) {
         return stored.hasDueMillis() && stored.getDueMillis() <= now.toEpochMilli();
     }
 

@@ -41,6 +41,7 @@ public final class JobRunner implements AutoCloseable {
     }
 
     private final Jobs jobs;
+    private final SharedLease shared;
     private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
     private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
 
@@ -54,6 +55,7 @@ public final class JobRunner implements AutoCloseable {
 
     public JobRunner(Jobs jobs) {
         this.jobs = jobs;
+        this.shared = new SharedLease(jobs);
         jobs.onDue(wakeUps::release);
     }
 
@@ -66,7 +68,12 @@ public final class JobRunner implements AutoCloseable {
         return Set.copyOf(kinds.keySet());
     }
 
+    public SharedLease sharedLease() {
+        return shared;
+    }
+
     public void start() {
+        threads.execute(this::renewShared);
         threads.execute(this::poll);
     }
 
@@ -79,13 +86,21 @@ public final class JobRunner implements AutoCloseable {
         try {
             while (!threads.isShutdown()) {
                 if (!kinds.isEmpty()) {
-                    logFailure("find due jobs", () -> jobs.due().forEach(this::offer));
+                    logFailure("find due jobs", this::offerDue);
                 }
                 var _ = wakeUps.tryAcquire(POLL.toMillis(), TimeUnit.MILLISECONDS);
                 wakeUps.drainPermits();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void offerDue() {
+        Map<Job.Key, Job> upcoming = shared.poll();
+        jobs.due(upcoming.values()).forEach(this::offer);
+        if (shared.releaseAbandoned(upcoming, kinds.keySet())) {
+            wakeUps.release();
         }
     }
 
@@ -125,6 +140,7 @@ public final class JobRunner implements AutoCloseable {
         } finally {
             renewals.cancel(true);
             leases.remove(lease);
+            shared.ended(lease);
         }
         if (!lease.job().error().isEmpty()) {
             failed.put(lease.job().toString(), lease.job().stored().getRevision());
@@ -141,6 +157,7 @@ public final class JobRunner implements AutoCloseable {
     private void renew(Lease lease, Thread worker) {
         try {
             while (!lease.isStopped()) {
+                lease.awaitResumed();
                 Thread.sleep(RENEWAL);
                 logFailure("renew the lease on job " + lease.job(), lease::renew);
             }
@@ -148,6 +165,18 @@ public final class JobRunner implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void renewShared() {
+        try {
+            while (!threads.isShutdown()) {
+                Thread.sleep(RENEWAL);
+                logFailure("renew the shared lease", shared::renew);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        logFailure("release the shared lease", shared::release);
     }
 
     private void logFailure(String action, Runnable step) {

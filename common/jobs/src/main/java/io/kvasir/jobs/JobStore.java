@@ -2,6 +2,7 @@ package io.kvasir.jobs;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Linearizable storage for jobs. Methods block, and throw `RequestFailedException` if the store is
@@ -12,8 +13,9 @@ public interface JobStore {
     /// The jobs of a kind whose ids start with a prefix, ordered by id.
     List<Job> list(String kind, String idPrefix);
 
-    /// The running jobs that are neither leased nor waiting. The result may be stale.
-    List<Job> due(Instant now);
+    /// The running jobs that are leased or due within two hours, and possibly later ones. Each is
+    /// at least as recent as the call, but they are not of one moment.
+    Map<Job.Key, Job> upcoming(Instant now);
 
     /// @param revision the expected revision of the stored job; empty if it must not exist
     /// @return false if the revision differs

@@ -1,16 +1,20 @@
 package io.kvasir.jobs;
 
 import com.google.protobuf.Message;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.StoredJob;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The jobs of a cluster. Methods block and fail like those of [JobStore].
 public final class Jobs {
@@ -18,9 +22,17 @@ public final class Jobs {
 
     private final JobStore store;
     private final InstantSource clock;
+    private final Supplier<Level> level;
     private volatile Runnable onDue = () -> {};
 
+    /// Jobs whose servers all run this build.
     public Jobs(JobStore store, InstantSource clock) {
+        this(store, clock, () -> Level.OF_BUILD);
+    }
+
+    /// @param level returns the level that the cluster and all its routers support
+    public Jobs(JobStore store, InstantSource clock, Supplier<Level> level) {
+        this.level = level;
         this.store = store;
         this.clock = clock;
     }
@@ -105,9 +117,26 @@ public final class Jobs {
         throw contended(kind, id);
     }
 
+    /// Whether idle tables may share their leases and cuts. Older routers would report them as
+    /// stalled.
+    public boolean allowsIdleTables() {
+        return level.get().has(Level.IDLE_TABLES);
+    }
+
+    /// See [JobStore#upcoming]. Reads only the jobs that have changed.
+    public Map<Job.Key, Job> upcoming() {
+        return store.upcoming(clock.instant());
+    }
+
     /// The jobs that can be acquired, those that have waited longest first.
     public List<Job> due() {
-        return store.due(clock.instant()).stream()
+        return due(upcoming().values());
+    }
+
+    List<Job> due(Collection<Job> upcoming) {
+        Instant now = clock.instant();
+        return upcoming.stream()
+                .filter(job -> job.isDueAt(now))
                 .sorted(Comparator.comparingLong(job -> job.stored().getDueMillis()))
                 .toList();
     }
@@ -120,6 +149,7 @@ public final class Jobs {
                         job.stored().toBuilder()
                                 .setLease(UUID.randomUUID().toString())
                                 .clearRevoked()
+                                .clearSharedLease()
                                 .setDueMillis(now.plus(Lease.DURATION).toEpochMilli()));
         return job.isDueAt(now) && store.put(leased, job.stored().getRevision())
                 ? Optional.of(new Lease(store, clock, leased))
@@ -128,6 +158,10 @@ public final class Jobs {
 
     public Instant now() {
         return clock.instant();
+    }
+
+    JobStore store() {
+        return store;
     }
 
     void onDue(Runnable listener) {

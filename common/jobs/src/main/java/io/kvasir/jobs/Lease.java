@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -35,6 +36,11 @@ public final class Lease {
     private final long acquiredMillis;
     private volatile Job job;
     private volatile boolean isStopped;
+
+    /// Closed while the handler is idle.
+    private volatile CountDownLatch active = new CountDownLatch(0);
+
+    private volatile long resumedMillis;
 
     Lease(JobStore store, InstantSource clock, Job job) {
         this.store = store;
@@ -65,7 +71,12 @@ public final class Lease {
     }
 
     private long millisLeft() {
-        return job.stored().getDueMillis() - CLOCK_SKEW_MILLIS_MAX - clock.millis();
+        Job current = job;
+        long endMillis = current.stored().getDueMillis();
+        if (current.isIdle()) {
+            endMillis = Math.min(endMillis, resumedMillis + DURATION.toMillis());
+        }
+        return endMillis - CLOCK_SKEW_MILLIS_MAX - clock.millis();
     }
 
     public void checkpoint(Message state) {
@@ -96,8 +107,31 @@ public final class Lease {
         });
     }
 
-    void renew() {
-        extend(next -> next);
+    synchronized void renew() {
+        if (active.getCount() == 0) {
+            extend(next -> next);
+        }
+    }
+
+    /// Records a checkpoint, and suspends renewals until [#resume].
+    synchronized void suspend(Message state, String sharedLease, Duration timeMax) {
+        extend(next ->
+                next.setState(state.toByteString())
+                        .setUpdatedMillis(clock.millis())
+                        .clearError()
+                        .clearFailedAttempts()
+                        .setSharedLease(sharedLease)
+                        .setDueMillis(next.getDueMillis() + timeMax.toMillis()));
+        active = new CountDownLatch(1);
+    }
+
+    void resume() {
+        resumedMillis = clock.millis();
+        active.countDown();
+    }
+
+    void awaitResumed() throws InterruptedException {
+        active.await();
     }
 
     /// Makes the handler's next call throw.
@@ -112,16 +146,17 @@ public final class Lease {
     private synchronized void extend(UnaryOperator<StoredJob.Builder> change) {
         if (isStopped
                 || !write(seen ->
-                        seen.stored().getRevoked()
-                                || put(
-                                        seen,
-                                        change.apply(seen.stored().toBuilder())
-                                                .setDueMillis(
-                                                        clock.millis() + DURATION.toMillis())))
+                        seen.stored().getRevoked() || put(seen, change.apply(extended(seen))))
                 || job.stored().getRevoked()) {
             isStopped = true;
             throw new LeaseLostException(job);
         }
+    }
+
+    private StoredJob.Builder extended(Job seen) {
+        long now = clock.millis();
+        StoredJob.Builder next = seen.stored().toBuilder().setDueMillis(now + DURATION.toMillis());
+        return seen.isIdle() ? next.clearSharedLease().setUpdatedMillis(now) : next;
     }
 
     /// Runs a handler on this thread, records its result and releases the lease.
@@ -160,6 +195,7 @@ public final class Lease {
                     StoredJob.Builder next =
                             seen.stored().toBuilder()
                                     .clearLease()
+                                    .clearSharedLease()
                                     .clearRevoked()
                                     .clearDueMillis()
                                     .setUpdatedMillis(now)

@@ -1,7 +1,9 @@
 package io.kvasir.jobs;
 
+import com.google.common.collect.Maps;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,8 +25,10 @@ public final class MemoryJobStore implements JobStore {
     }
 
     @Override
-    public synchronized List<Job> due(Instant now) {
-        return jobs.values().stream().filter(job -> job.isDueAt(now)).toList();
+    public synchronized Map<Job.Key, Job> upcoming(Instant now) {
+        return Maps.uniqueIndex(
+                jobs.values().stream().filter(job -> job.status() == Job.Status.RUNNING).toList(),
+                Job::key);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.kvasir.jobs;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
@@ -9,8 +10,11 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.SystemTableNames;
+import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.StoredJob;
+import io.kvasir.proto.v1.ListChangedRequest;
+import io.kvasir.proto.v1.ListChangedResponse;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.SystemTables;
@@ -32,10 +36,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// The job store in the table `kvasir.jobs`, which is created with the first job.
-public final class TableJobStore implements JobStore {
+public final class TableJobStore implements JobStore, JobCache.Source {
     private static final TableName TABLE = SystemTableNames.JOBS;
 
     private static final KeySchema KEYS = KeySchema.of("kind", KeyType.S, "id", KeyType.S);
@@ -44,7 +49,17 @@ public final class TableJobStore implements JobStore {
     private final DataPlane data;
     private final TableAdmin tables;
 
-    public TableJobStore(DataPlane data, TableAdmin tables) {
+    private final BiFunction<ListChangedRequest, Deadline, CompletableFuture<ListChangedResponse>>
+            changes;
+    private final JobCache cache = new JobCache(this);
+
+    /// @param changes serves `kvasir.v1.Cache/ListChanged`
+    public TableJobStore(
+            DataPlane data,
+            TableAdmin tables,
+            BiFunction<ListChangedRequest, Deadline, CompletableFuture<ListChangedResponse>>
+                    changes) {
+        this.changes = changes;
         this.data = data;
         this.tables = tables;
     }
@@ -80,18 +95,29 @@ public final class TableJobStore implements JobStore {
     }
 
     @Override
-    public List<Job> due(Instant now) {
-        if (tables.cached(TABLE).isEmpty()) {
-            return List.of();
-        }
+    public Map<Job.Key, Job> upcoming(Instant now) {
+        return tables.cached(TABLE).filter(table -> table.state() != Table.State.CREATING).isEmpty()
+                ? Map.of()
+                : cache.refreshed(now);
+    }
+
+    @Override
+    public ListChangedResponse changedSince(ByteString position) {
+        var request = ListChangedRequest.newBuilder().setTable(TABLE.value()).setPosition(position);
+        return DataPlane.await(changes.apply(request.build(), caller().deadline()));
+    }
+
+    @Override
+    public List<Job> dueBy(Instant latest) {
         Substitutions time =
-                new Substitutions(Map.of(), Map.of(":now", AttributeValue.of(now.toEpochMilli())));
+                new Substitutions(
+                        Map.of(), Map.of(":latest", AttributeValue.of(latest.toEpochMilli())));
         return jobs(after ->
                 data.scan(
                         new Scan(
                                 TABLE,
                                 new PageOptions(
-                                        "due <= :now",
+                                        "due <= :latest",
                                         "",
                                         time,
                                         0,
@@ -106,6 +132,7 @@ public final class TableJobStore implements JobStore {
         if (revision.isEmpty()) {
             SystemTables.create(tables, TABLE, KEYS, caller());
         }
+        cache.expect(job.key());
         Item item =
                 key(job).with("revision", AttributeValue.of(job.stored().getRevision()))
                         .with("job", AttributeValue.of(Bytes.ofOwned(job.stored().toByteArray())));

@@ -22,7 +22,6 @@ import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.UpdateTableRequest;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,11 +34,6 @@ public final class ManagedTables {
 
     public ManagedTables(RoutingCore core) {
         this.core = core;
-    }
-
-    /// The tables of the cached map. Those that are being deleted may be missing.
-    public Collection<Table> cached() {
-        return core.map().tables();
     }
 
     /// Reads a table from the control plane, also if it is being deleted.

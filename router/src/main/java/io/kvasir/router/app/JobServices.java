@@ -2,6 +2,8 @@ package io.kvasir.router.app;
 
 import io.grpc.BindableService;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.cache.ChangeLists;
+import io.kvasir.jobs.CommonLevel;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobClock;
 import io.kvasir.jobs.JobRunner;
@@ -58,7 +60,11 @@ final class JobServices {
             Closing parts) {
         DataPlane data = Router.guarded(config, cache.data());
         JobClock clock = new JobClock(System::currentTimeMillis, System::nanoTime);
-        Jobs jobs = new Jobs(new TableJobStore(core.data(), core.tables()), clock);
+        Jobs jobs =
+                new Jobs(
+                        new TableJobStore(core.data(), core.tables(), new ChangeLists(core)::list),
+                        clock,
+                        new CommonLevel(core.controlPlane()));
         try {
             archives =
                     parts.add(

@@ -293,6 +293,13 @@ final class MethodRules {
                         RegionLinkGrpc.getReadLogMethod())) {
             add(read, Check.ONCE, request -> link(request.getRoute(), false));
         }
+        add(
+                RegionLinkGrpc.getWatchLogsMethod(),
+                Check.ONCE,
+                request ->
+                        request.getLogsList().stream()
+                                .flatMap(log -> link(log.getRoute(), false).stream())
+                                .toList());
         add(RegionLinkGrpc.getJoinMethod(), Check.ONCE, request -> link(request.getRoute(), true));
         add(
                 RegionLinkGrpc.getForwardMethod(),

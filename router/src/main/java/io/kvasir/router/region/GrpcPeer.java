@@ -20,6 +20,8 @@ import io.kvasir.proto.internal.v1.PeerJoinRequest;
 import io.kvasir.proto.internal.v1.PeerPage;
 import io.kvasir.proto.internal.v1.PeerReadRequest;
 import io.kvasir.proto.internal.v1.PeerReport;
+import io.kvasir.proto.internal.v1.PeerWatchRequest;
+import io.kvasir.proto.internal.v1.PeerWatchResponse;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.router.auth.CredentialsFile;
@@ -114,6 +116,11 @@ final class GrpcPeer implements Peer, AutoCloseable {
     @Override
     public PeerPage readLog(PeerReadRequest request) {
         return call(RegionLinkGrpc.getReadLogMethod(), request, false);
+    }
+
+    @Override
+    public PeerWatchResponse watchLogs(PeerWatchRequest request) {
+        return call(RegionLinkGrpc.getWatchLogsMethod(), request, false);
     }
 
     PeerForwardResponse forward(PeerForwardRequest request) {

@@ -17,6 +17,8 @@ import io.kvasir.proto.internal.v1.PeerJoinRequest;
 import io.kvasir.proto.internal.v1.PeerPage;
 import io.kvasir.proto.internal.v1.PeerReadRequest;
 import io.kvasir.proto.internal.v1.PeerReport;
+import io.kvasir.proto.internal.v1.PeerWatchRequest;
+import io.kvasir.proto.internal.v1.PeerWatchResponse;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -59,6 +61,11 @@ final class RegionLinkService extends RegionLinkGrpc.RegionLinkImplBase {
     @Override
     public void readLog(PeerReadRequest request, StreamObserver<PeerPage> observer) {
         respond(observer, () -> local.readLog(request));
+    }
+
+    @Override
+    public void watchLogs(PeerWatchRequest request, StreamObserver<PeerWatchResponse> observer) {
+        respond(observer, () -> local.watchLogs(request));
     }
 
     @Override

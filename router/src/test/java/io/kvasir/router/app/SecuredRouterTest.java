@@ -149,6 +149,7 @@ class SecuredRouterTest {
             Cut | kvasir:Replicate | things | route{@T}
             RegionLink/Scan | kvasir:Replicate | things | route{@T}
             ReadLog | kvasir:Replicate | things | route{@T}
+            WatchLogs | kvasir:Replicate | things | logs{route{table:'copy'}} logs{route{@T}}
             Gossip | kvasir:Replicate | things | route{@T}
             Join | kvasir:ManageReplica | copy | route{table:'copy'}
             Gossip | kvasir:ManageReplica | copy | route{table:'copy'} leave:true

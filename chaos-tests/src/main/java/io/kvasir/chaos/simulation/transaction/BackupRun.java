@@ -7,6 +7,7 @@ import io.kvasir.archive.format.ArchiveVerifier;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.format.Cursor;
+import io.kvasir.archive.format.IdleSpans;
 import io.kvasir.archive.format.KeySelection;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.store.MemoryObjectStore;
@@ -23,6 +24,7 @@ import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.backup.BackupContext;
 import io.kvasir.jobs.backup.BackupJob;
 import io.kvasir.jobs.backup.CaptureJobs;
+import io.kvasir.jobs.backup.IdleRecoveryJob;
 import io.kvasir.jobs.backup.LiveTable;
 import io.kvasir.jobs.backup.OnDemandBackups;
 import io.kvasir.jobs.backup.RangeRestore;
@@ -277,11 +279,26 @@ public final class BackupRun extends TransactionScenario {
                                                 .timeline()
                                                 .restorableEnd()
                                         >= written);
+        workUntil("an idle span extends the archive", this::isIdle);
+        attempt(() ->
+                restore(
+                        RestoreSource.newBuilder()
+                                .setTable(RECOVERED.getName())
+                                .setTimeMs(Versions.millis(idleEnd()))));
+        workUntil("restores finish", filling::isEmpty);
         if (chance(0.5)) {
             putOrDelete();
             simulation.runFor(TIMEOUT);
         }
         clocks.skip(Duration.ofHours(random.nextInt(2, 21)));
+    }
+
+    private long idleEnd() {
+        return IdleSpans.read(store).of(RECOVERED.getId()).map(span -> span.to()).orElse(0L);
+    }
+
+    private boolean isIdle() {
+        return idleEnd() > new TableArchive(store, RECOVERED.getId()).timeline().end();
     }
 
     @Override
@@ -352,6 +369,7 @@ public final class BackupRun extends TransactionScenario {
                     switch (job.kind()) {
                         case BackupJob.KIND -> new BackupJob(context);
                         case RecoveryJob.KIND -> new RecoveryJob(context);
+                        case IdleRecoveryJob.KIND -> new IdleRecoveryJob(context);
                         case RangeRestore.KIND -> new RangeRestore(context);
                         case RESTORE -> this::superviseRestore;
                         default -> new CaptureJobs(context);

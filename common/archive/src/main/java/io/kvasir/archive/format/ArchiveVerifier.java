@@ -62,6 +62,7 @@ public final class ArchiveVerifier {
         catalog.ids().forEach(this::backup);
         catalog.incomplete().forEach(backup -> gaps.add(backup.getError()));
         TableArchive.all(archive, "").forEach(this::table);
+        var _ = IdleSpans.read(archive, "", this::add);
         MapCopies.clusters(archive)
                 .forEach(cluster -> check(() -> MapCopies.newest(archive, cluster)));
     }

@@ -72,13 +72,20 @@ public final class BackupCatalog {
         private final SortedSet<String> ids = new TreeSet<>();
         private final List<Matcher> labels;
 
+        private final List<String> names;
+
         private Listing(List<String> names) {
+            this.names = names;
             List<Matcher> entries = matches(ENTRY, names);
             labels = matches(LABEL, names);
             entries.forEach(entry -> ids.add(entry.group(1)));
             entries.stream()
                     .filter(entry -> entry.group(2) != null)
                     .forEach(entry -> ids.remove(entry.group(1)));
+        }
+
+        public List<String> names() {
+            return names;
         }
 
         /// See [BackupCatalog#ids(String, String)].

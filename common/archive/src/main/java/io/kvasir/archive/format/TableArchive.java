@@ -148,6 +148,29 @@ public final class TableArchive {
         archive.put(name(span), manifest);
     }
 
+    /// Extends the last segment over the table's span among the [IdleSpans], if it has one.
+    public void commitIdleSpan() {
+        IdleSpans idle = IdleSpans.read(archive);
+        if (idle.of(id).isEmpty()) {
+            return;
+        }
+        try {
+            var _ =
+                    withTimeline(timeline -> {
+                        long to = idle.reach(id, timeline.end());
+                        Optional<Span> last =
+                                timeline.lastSegment().filter(segment -> segment.to() < to);
+                        last.ifPresent(segment ->
+                                commit(
+                                        new Span(Span.Kind.LOG, segment.from(), to),
+                                        manifest(segment)));
+                        return last;
+                    });
+        } catch (CorruptArchiveException _) {
+            // The writer of the next segment finds it too, and starts a new base.
+        }
+    }
+
     /// Returns the table's definition as it was archived with a restorable version.
     public Table definition(long version) {
         return withTimeline(timeline ->

@@ -1,13 +1,14 @@
 package io.kvasir.jobs.backup;
 
 import io.kvasir.archive.format.BackupCatalog;
+import io.kvasir.archive.format.IdleSpans;
 import io.kvasir.jobs.Job;
+import io.kvasir.model.Versions;
 import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.v1.HealthProblem;
-import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.routing.map.ClusterMap;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,15 +16,17 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// The gauges of the time since each table's latest restorable state. Every router reports them,
 /// and they keep growing while a refresh fails. Stalled archiving is also a health problem.
@@ -42,6 +45,10 @@ final class BackupAges {
     private final Map<String, Long> archivedMs = new ConcurrentHashMap<>();
     private final Map<String, Long> backedUpMs = new ConcurrentHashMap<>();
     private final Map<String, Taken> backups = new HashMap<>();
+    private List<?> shown = List.of();
+    private List<?> shownOnDemand = List.of();
+    private ClusterMap examined = ClusterMap.EMPTY;
+    private List<Table> recovered = List.of();
     private volatile List<HealthProblem> problems = List.of();
 
     BackupAges(BackupContext context, Supplier<ClusterMap> maps, MeterRegistry registry) {
@@ -61,50 +68,74 @@ final class BackupAges {
     }
 
     void refreshContinuous() {
-        Map<String, Long> latest = new HashMap<>();
-        maps.get()
-                .tables()
-                .forEach(table ->
-                        table.managed()
-                                .recovery()
-                                .ifPresent(recovery ->
-                                        latest.put(
-                                                table.id(), recovery.enabledAt().toEpochMilli())));
-        List<Job> jobs = latest.isEmpty() ? List.of() : context.jobs().list(RecoveryJob.KIND, "");
-        problems = problems(jobs);
-        for (Job job : jobs) {
-            RecoveryStatus status = RecoveryJob.state(job).getStatus();
-            status.getWindowsList()
-                    .forEach(window ->
-                            latest.computeIfPresent(
-                                    status.getTableId(),
-                                    (_, known) -> Math.max(known, window.getToMs())));
+        ClusterMap map = maps.get();
+        if (!map.equals(examined)) {
+            recovered =
+                    map.tables().stream()
+                            .filter(table -> table.managed().recovery().isPresent())
+                            .toList();
+            examined = map;
         }
-        publish(continuous, archivedMs, latest);
+        Map<Job.Key, Job> jobs = recovered.isEmpty() ? Map.of() : context.jobs().upcoming();
+        // Archiving can stall without a change of any job, so time is an input too.
+        List<?> inputs =
+                List.of(
+                        recovered,
+                        jobs.values().stream()
+                                .filter(job ->
+                                        job.kind().equals(RecoveryJob.KIND)
+                                                || job.kind().equals(IdleRecoveryJob.KIND))
+                                .toList(),
+                        context.nowMs() / context.interval().toMillis());
+        if (!inputs.equals(shown)) {
+            show(jobs);
+            shown = inputs;
+        }
+    }
+
+    private void show(Map<Job.Key, Job> jobs) {
+        Map<String, IdleSpans> spans = new HashMap<>();
+        Map<String, Long> latest = new HashMap<>();
+        List<String> unconfigured = new ArrayList<>();
+        List<String> stalled = new ArrayList<>();
+        for (Table table : recovered) {
+            var recovery = table.managed().recovery().orElseThrow();
+            Optional<Job> own = BackupWatcher.job(jobs, table);
+            Optional<Job> shared =
+                    Optional.ofNullable(
+                            jobs.get(new Job.Key(IdleRecoveryJob.KIND, recovery.archive())));
+            RecoveryJobState state =
+                    own.map(RecoveryJob::state).orElse(RecoveryJobState.getDefaultInstance());
+            long idleToMs =
+                    spans.computeIfAbsent(recovery.archive(), _ -> IdleRecoveryJob.spans(shared))
+                            .of(table.id())
+                            .map(span -> Versions.millis(span.to()))
+                            .orElse(0L);
+            long latestMs =
+                    state.getStatus().getWindowsList().stream()
+                            .mapToLong(RecoveryWindow::getToMs)
+                            .reduce(
+                                    Math.max(recovery.enabledAt().toEpochMilli(), idleToMs),
+                                    Math::max);
+            latest.put(table.id(), latestMs);
+            if (!context.stores().containsKey(recovery.archive())) {
+                unconfigured.add(table.name().value());
+            } else if (context.nowMs() - Math.max(latestMs, state.getArchivedAtMs())
+                            > STALLED_AFTER.toMillis()
+                    || keepsFailing(own)
+                    || (state.hasIdle() && keepsFailing(shared))) {
+                stalled.add(table.name().value());
+            }
+        }
+        problems = problems(unconfigured, stalled);
+        publish(continuous, archivedMs, recovered, latest);
     }
 
     List<HealthProblem> problems() {
         return problems;
     }
 
-    private List<HealthProblem> problems(List<Job> jobs) {
-        Map<String, Job> byId = jobs.stream().collect(Collectors.toMap(Job::id, job -> job));
-        List<String> unconfigured = new ArrayList<>();
-        List<String> stalled = new ArrayList<>();
-        for (Table table : maps.get().tables()) {
-            table.managed()
-                    .recovery()
-                    .ifPresent(recovery -> {
-                        Optional<Job> job =
-                                Optional.ofNullable(
-                                        byId.get(table.id() + "/" + recovery.archive()));
-                        if (!context.stores().containsKey(recovery.archive())) {
-                            unconfigured.add(table.name().value());
-                        } else if (isStalled(job, recovery.enabledAt().toEpochMilli())) {
-                            stalled.add(table.name().value());
-                        }
-                    });
-        }
+    private static List<HealthProblem> problems(List<String> unconfigured, List<String> stalled) {
         List<HealthProblem> found = new ArrayList<>();
         if (!unconfigured.isEmpty()) {
             found.add(
@@ -126,29 +157,33 @@ final class BackupAges {
         return found;
     }
 
-    private boolean isStalled(Optional<Job> job, long enabledAtMs) {
-        RecoveryJobState state =
-                job.map(RecoveryJob::state).orElse(RecoveryJobState.getDefaultInstance());
-        // Routers of earlier releases record only the windows.
-        long archivedAtMs =
-                state.getStatus().getWindowsList().stream()
-                        .mapToLong(RecoveryWindow::getToMs)
-                        .reduce(Math.max(enabledAtMs, state.getArchivedAtMs()), Math::max);
-        return context.nowMs() - archivedAtMs > STALLED_AFTER.toMillis()
-                || job.filter(each -> each.stored().getFailedAttempts() >= STALLED_ATTEMPTS)
-                        .isPresent();
+    private static boolean keepsFailing(Optional<Job> job) {
+        return job.filter(each -> each.stored().getFailedAttempts() >= STALLED_ATTEMPTS)
+                .isPresent();
     }
 
     void refreshOnDemand() {
         if (maps.get().table(SystemTableNames.JOBS).isEmpty()) {
             return;
         }
+        ClusterMap map = maps.get();
+        Map<String, BackupCatalog.Listing> listings = new LinkedHashMap<>();
+        context.archives("")
+                .forEach(archive -> listings.put(archive, context.catalog(archive).listing()));
+        List<?> inputs =
+                List.of(map, listings.values().stream().map(BackupCatalog.Listing::names).toList());
+        if (inputs.equals(shownOnDemand)) {
+            return;
+        }
         Set<String> listed = new HashSet<>();
         Map<String, Long> newest = new HashMap<>();
         for (String archive : context.archives("")) {
-            BackupCatalog.Listing listing = context.catalog(archive).listing();
+            BackupCatalog.Listing listing = Objects.requireNonNull(listings.get(archive));
+            if (listing.names().isEmpty()) {
+                continue;
+            }
             listed.addAll(listing.ids("", ""));
-            for (Table table : maps.get().tables()) {
+            for (Table table : map.tables()) {
                 for (String id : listing.ids(table.name().value(), "").reversed()) {
                     Optional<Taken> taken =
                             taken(archive, id).filter(each -> each.tableId().equals(table.id()));
@@ -160,7 +195,8 @@ final class BackupAges {
             }
         }
         backups.keySet().retainAll(listed);
-        publish(onDemand, backedUpMs, newest);
+        publish(onDemand, backedUpMs, map.tables(), newest);
+        shownOnDemand = inputs;
     }
 
     private Optional<Taken> taken(String archive, String id) {
@@ -177,15 +213,20 @@ final class BackupAges {
                                         .orElse(null)));
     }
 
-    private void publish(MultiGauge gauge, Map<String, Long> byName, Map<String, Long> byId) {
+    private void publish(
+            MultiGauge gauge,
+            Map<String, Long> byName,
+            Collection<Table> tables,
+            Map<String, Long> byId) {
         List<MultiGauge.Row<?>> rows = new ArrayList<>();
         Set<String> names = new HashSet<>();
-        for (Table table : maps.get().tables()) {
+        boolean hasNewName = false;
+        for (Table table : tables) {
             Long timeMs = byId.get(table.id());
             String name = table.name().value();
             if (timeMs != null) {
                 names.add(name);
-                byName.put(name, timeMs);
+                hasNewName |= byName.put(name, timeMs) == null;
                 rows.add(
                         MultiGauge.Row.of(
                                 Tags.of("table", name),
@@ -197,7 +238,9 @@ final class BackupAges {
                                                 / 1000.0));
             }
         }
-        gauge.register(rows);
+        if (hasNewName || names.size() < byName.size()) {
+            gauge.register(rows);
+        }
         byName.keySet().retainAll(names);
     }
 }

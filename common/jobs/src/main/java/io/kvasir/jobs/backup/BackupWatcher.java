@@ -1,5 +1,6 @@
 package io.kvasir.jobs.backup;
 
+import com.google.common.base.Suppliers;
 import io.grpc.Deadline;
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.MapCopies;
@@ -14,7 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -23,12 +26,16 @@ final class BackupWatcher {
     /// Longer than any request, and than plausible clock differences.
     private static final Duration HOLD_TIMEOUT = Duration.ofMinutes(2);
 
+    /// A recovery job that waits longer without being idle has missed that recovery is on again.
+    static final Duration DELAY_MAX = Duration.ofMinutes(2);
+
     private static final int CALL_SECONDS = 10;
 
     private final BackupContext context;
     private final Supplier<ClusterMap> maps;
-    private final Map<String, LiveTable> woken = new HashMap<>();
+    private final Map<String, Table> woken = new HashMap<>();
     private ClusterMap examined = ClusterMap.EMPTY;
+    private ClusterMap compared = ClusterMap.EMPTY;
     private List<?> copied = List.of();
 
     BackupWatcher(BackupContext context, Supplier<ClusterMap> maps) {
@@ -44,31 +51,55 @@ final class BackupWatcher {
             return;
         }
         Set<String> gone = new HashSet<>(woken.keySet());
-        for (LiveTable table :
-                map.tables().stream()
-                        .filter(each -> each.managed().recovery().isPresent())
-                        .map(ClusterTables::live)
-                        .filter(LiveTable::hasRecovery)
-                        .toList()) {
-            gone.remove(table.id());
-            LiveTable before = woken.get(table.id());
-            if (before == null
-                    || !RecoveryJob.settings(before)
-                            .build()
-                            .equals(RecoveryJob.settings(table).build())
-                    || !before.definition().equals(table.definition())) {
-                RecoveryJob.wake(context.jobs(), table);
+        Supplier<Map<Job.Key, Job>> jobs = Suppliers.memoize(context.jobs()::upcoming);
+        for (Table table : map.tables()) {
+            if (table.managed().recovery().isEmpty()) {
+                continue;
+            }
+            Table before = woken.get(table.id());
+            if (!table.equals(before)) {
+                LiveTable live = ClusterTables.live(table);
+                if (!live.hasRecovery()) {
+                    continue;
+                }
+                if (before == null
+                        ? job(jobs.get(), table)
+                                .filter(job -> IdleRecoveryJob.covers(RecoveryJob.state(job), live))
+                                .isEmpty()
+                        : differ(ClusterTables.live(before), live)) {
+                    RecoveryJob.wake(context.jobs(), live);
+                }
                 woken.put(table.id(), table);
             }
+            gone.remove(table.id());
         }
-        gone.forEach(
-                id -> RecoveryJob.wake(context.jobs(), Objects.requireNonNull(woken.remove(id))));
+        gone.forEach(id ->
+                RecoveryJob.wake(
+                        context.jobs(),
+                        ClusterTables.live(Objects.requireNonNull(woken.remove(id)))));
         examined = map;
+    }
+
+    private static boolean differ(LiveTable one, LiveTable other) {
+        return !RecoveryJob.settings(one).build().equals(RecoveryJob.settings(other).build())
+                || !one.definition().equals(other.definition());
+    }
+
+    /// The recovery job of a table.
+    static Optional<Job> job(Map<Job.Key, Job> upcoming, Table table) {
+        return table.managed()
+                .recovery()
+                .map(recovery ->
+                        upcoming.get(
+                                new Job.Key(
+                                        RecoveryJob.KIND, table.id() + "/" + recovery.archive())));
     }
 
     /// Releases the holds of routers that died before they started the backup, and replaces
     /// recovery jobs that were lost with a partition.
     void repairJobs() {
+        Map<Job.Key, Job> jobs = context.jobs().upcoming();
+        Set<String> withIdleTables = new TreeSet<>();
         for (Table table : maps.get().tables()) {
             for (String id : table.managed().backupHolds()) {
                 if (BackupCatalog.isId(id)
@@ -88,23 +119,33 @@ final class BackupWatcher {
             }
             table.managed()
                     .recovery()
-                    .map(_ -> ClusterTables.live(table))
-                    .filter(live ->
-                            live.hasRecovery()
-                                    && context.jobs()
-                                            .get(RecoveryJob.KIND, RecoveryJob.id(live))
-                                            .isEmpty())
-                    .ifPresent(live -> RecoveryJob.wake(context.jobs(), live));
+                    .ifPresent(recovery -> {
+                        Optional<Job> job = job(jobs, table);
+                        if (job.filter(each -> RecoveryJob.state(each).hasIdle()).isPresent()) {
+                            withIdleTables.add(recovery.archive());
+                        } else if (job.filter(
+                                        each -> each.isDueAt(context.jobs().now().plus(DELAY_MAX)))
+                                .isEmpty()) {
+                            Optional.of(ClusterTables.live(table))
+                                    .filter(LiveTable::hasRecovery)
+                                    .ifPresent(live -> RecoveryJob.wake(context.jobs(), live));
+                        }
+                    });
         }
+        withIdleTables.forEach(archive -> IdleRecoveryJob.start(context, archive));
     }
 
     /// Copies the map to the default archive if it has changed.
     void copyMap() {
         ClusterMap map = maps.get();
+        if (map.equals(compared)) {
+            return;
+        }
         List<?> content = List.of(map.version(), List.copyOf(map.tables()));
         if (map.isComplete() && map.cluster() != 0 && !content.equals(copied)) {
             MapCopies.write(context.store(""), map.toUpdate());
             copied = content;
         }
+        compared = map;
     }
 }

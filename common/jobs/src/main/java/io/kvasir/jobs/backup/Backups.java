@@ -3,6 +3,7 @@ package io.kvasir.jobs.backup;
 import io.grpc.Deadline;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobClock;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
@@ -104,7 +105,7 @@ public final class Backups implements AutoCloseable {
         this.managed = new ManagedTables(core);
         this.context =
                 new BackupContext(
-                        new ClusterTables(managed, clock),
+                        new ClusterTables(managed, core::map, clock),
                         core.bulk(),
                         jobs,
                         stores,
@@ -136,6 +137,7 @@ public final class Backups implements AutoCloseable {
         }
         runner.register(BackupJob.KIND, WRITERS_MAX, new BackupJob(context));
         runner.register(RecoveryJob.KIND, WRITERS_MAX, new RecoveryJob(context));
+        runner.register(IdleRecoveryJob.KIND, PARENTS_MAX, new IdleRecoveryJob(context));
         runner.register(RestoreJob.KIND, PARENTS_MAX, restores);
         CaptureJobs captures = new CaptureJobs(context);
         RangeRestore ranges = new RangeRestore(context);
@@ -339,13 +341,19 @@ public final class Backups implements AutoCloseable {
     private RecoveryStatus status(LiveTable table) {
         RecoveryStatus.Builder status = RecoveryJob.settings(table);
         if (table.hasRecovery()) {
+            Optional<Job> shared = context.jobs().get(IdleRecoveryJob.KIND, table.archive());
             context.jobs()
                     .get(RecoveryJob.KIND, RecoveryJob.id(table))
                     .ifPresent(job -> {
                         RecoveryJobState state = RecoveryJob.state(job);
-                        status.addAllWindows(state.getStatus().getWindowsList())
+                        status.addAllWindows(
+                                        RecoveryJob.windows(
+                                                state.getStatus(), IdleRecoveryJob.spans(shared)))
                                 .setDeleted(state.getStatus().getDeleted())
-                                .setError(job.error());
+                                .setError(
+                                        state.hasIdle() && job.error().isEmpty()
+                                                ? shared.map(Job::error).orElse("")
+                                                : job.error());
                         if (state.hasScan()) {
                             status.setScan(state.getScan().getProgress());
                         }

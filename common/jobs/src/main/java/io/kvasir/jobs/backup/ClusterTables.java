@@ -10,12 +10,15 @@ import io.kvasir.proto.v1.Table;
 import io.kvasir.proto.v1.TableState;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.ManagedTables;
+import io.kvasir.routing.map.ClusterMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// The source tables of a real cluster.
-record ClusterTables(ManagedTables managed, JobClock clock) implements SourceTables {
+record ClusterTables(ManagedTables managed, Supplier<ClusterMap> maps, JobClock clock)
+        implements SourceTables {
     private static final int LOOKUP_SECONDS = 2;
 
     static LiveTable live(io.kvasir.model.table.Table table) {
@@ -52,13 +55,13 @@ record ClusterTables(ManagedTables managed, JobClock clock) implements SourceTab
             if (e.code() == ErrorCode.INVALID_ARGUMENT) {
                 throw e;
             }
-            return Optional.of(
-                    live(
-                            managed.cached().stream()
-                                    .filter(table -> table.name().value().equals(name))
-                                    .findFirst()
-                                    .orElseThrow(() -> e)));
+            return Optional.of(cached(name).orElseThrow(() -> e));
         }
+    }
+
+    @Override
+    public Optional<LiveTable> cached(String name) {
+        return maps.get().table(new TableName(name)).map(ClusterTables::live);
     }
 
     @Override

@@ -25,8 +25,9 @@ record LogArchiver(BackupContext context, TableCapture capture, TableArchive arc
     private static final int SEGMENT_INTERVALS = 120;
 
     /// Archives all changes so far, without checkpoints.
-    void extend(Timeline timeline, long versionMin) {
-        PendingSegment segment = begin(timeline, versionMin, 0);
+    void extend(long versionMin) {
+        archive.commitIdleSpan();
+        PendingSegment segment = begin(archive.timeline(), versionMin, 0);
         commit(segment.toBuilder().setCopy(copier().copy(segment.getCopy(), _ -> {})).build());
     }
 

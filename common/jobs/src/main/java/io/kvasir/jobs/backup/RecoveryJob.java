@@ -1,6 +1,7 @@
 package io.kvasir.jobs.backup;
 
 import io.kvasir.archive.format.DataWriter;
+import io.kvasir.archive.format.IdleSpans;
 import io.kvasir.archive.format.Span;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.format.Timeline;
@@ -21,6 +22,7 @@ import io.kvasir.proto.internal.v1.ScanState;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,13 +30,18 @@ import java.util.function.Supplier;
 
 /// The job that archives one table continuously. Each run extends the log, continues a base if one
 /// is due, and collects garbage. The job outlives the table, until its last object has expired.
+///
+/// After a segment without changes, it leaves the table to [IdleRecoveryJob] until the next garbage
+/// collection.
 public final class RecoveryJob implements JobHandler {
     public static final String KIND = "recovery";
 
     private static final Duration BASE_AGE_MAX = Duration.ofDays(7);
     private static final long RENEWAL_LOG_BYTES_MIN = 16 << 20;
     private static final int WINDOWS_MAX = 1000;
-    private static final Duration RETIRED_POLL = Duration.ofMinutes(1);
+
+    /// Spreads the collections of tables that were created together.
+    private static final Duration COLLECTION_JITTER = Duration.ofMinutes(10);
 
     /// The interval of garbage collection, and the time by which it trails the recovery period.
     private static final Duration GRACE = Duration.ofHours(1);
@@ -62,7 +69,7 @@ public final class RecoveryJob implements JobHandler {
 
     /// Creates a table's job, or makes it run now.
     public static void wake(Jobs jobs, LiveTable table) {
-        if (jobs.update(KIND, id(table), RecoveryJob::state).isEmpty()) {
+        if (!wake(jobs, settings(table).build())) {
             jobs.create(
                     KIND,
                     id(table),
@@ -71,6 +78,15 @@ public final class RecoveryJob implements JobHandler {
                             .setCollectedAtMs(jobs.now().toEpochMilli())
                             .build());
         }
+    }
+
+    /// Makes a table's job run now, and returns whether it exists.
+    static boolean wake(Jobs jobs, RecoveryStatus table) {
+        return jobs.update(
+                        KIND,
+                        table.getTableId() + "/" + table.getArchive(),
+                        job -> state(job).toBuilder().clearIdle().build())
+                .isPresent();
     }
 
     /// Makes a table's job start a base, as if its log had grown too long.
@@ -92,12 +108,36 @@ public final class RecoveryJob implements JobHandler {
 
     /// Returns the newest restorable windows, cut off at the start of the recovery period.
     static List<RecoveryWindow> windows(Timeline timeline, int days, long nowMs) {
+        return recent(
+                timeline.windows().stream()
+                        .map(window ->
+                                RecoveryWindow.newBuilder()
+                                        .setFromMs(Versions.millis(window.from()))
+                                        .setToMs(Versions.millis(window.to()))
+                                        .build())
+                        .toList(),
+                days,
+                nowMs);
+    }
+
+    /// Returns a table's windows, with the last one extended over the time that the table was idle.
+    static List<RecoveryWindow> windows(RecoveryStatus table, IdleSpans idle) {
+        List<RecoveryWindow> windows = new ArrayList<>(table.getWindowsList());
+        if (windows.isEmpty()) {
+            return windows;
+        }
+        RecoveryWindow last = windows.removeLast();
+        long toMs = Versions.millis(idle.reach(table.getTableId(), Versions.endOf(last.getToMs())));
+        windows.add(last.toBuilder().setToMs(toMs).build());
+        return recent(windows, table.getDays(), toMs);
+    }
+
+    private static List<RecoveryWindow> recent(List<RecoveryWindow> windows, int days, long nowMs) {
         long earliestMs = nowMs - Duration.ofDays(days).toMillis();
-        return timeline.windows().reversed().stream()
+        return windows.reversed().stream()
                 .map(window ->
-                        RecoveryWindow.newBuilder()
-                                .setFromMs(Math.max(earliestMs, Versions.millis(window.from())))
-                                .setToMs(Versions.millis(window.to()))
+                        window.toBuilder()
+                                .setFromMs(Math.max(earliestMs, window.getFromMs()))
                                 .build())
                 .filter(window -> window.getFromMs() <= window.getToMs())
                 .limit(WINDOWS_MAX)
@@ -107,7 +147,7 @@ public final class RecoveryJob implements JobHandler {
 
     @Override
     public JobResult run(Lease lease) {
-        RecoveryJobState.Builder state = state(lease.job()).toBuilder();
+        RecoveryJobState.Builder state = state(lease.job()).toBuilder().clearIdle();
         RecoveryStatus known = state.getStatus();
         TableArchive archive = context.tableArchive(known.getArchive(), known.getTableId());
         Optional<LiveTable> live =
@@ -120,10 +160,23 @@ public final class RecoveryJob implements JobHandler {
         if (isCollectionDue(state) && collectGarbage(archive, state, lease)) {
             return JobResult.DELETED;
         }
+        // Only a segment without changes can be followed by an idle span.
+        boolean mayHaveIdled =
+                state.getLogBytesPerMs() == 0
+                        && !state.hasScan()
+                        && !state.hasSegment()
+                        && !known.getDeleted();
+        if (mayHaveIdled) {
+            archive.commitIdleSpan();
+        }
         if (live.isEmpty()) {
             captures.scans().delete(lease);
             captures.logs().delete(lease);
-            return JobResult.again(RETIRED_POLL);
+            state.getStatusBuilder()
+                    .clearWindows()
+                    .addAllWindows(windows(archive.timeline(), known.getDays(), context.nowMs()));
+            lease.checkpoint(state.build());
+            return untilCollection(state);
         }
         JobResult next =
                 known.getDeleted()
@@ -147,6 +200,19 @@ public final class RecoveryJob implements JobHandler {
         return skewMs.isPresent()
                 && Math.abs(context.nowMs() + skewMs.getAsLong() - state.getCollectedAtMs())
                         >= GRACE.toMillis();
+    }
+
+    private JobResult untilCollection(RecoveryJobState.Builder state) {
+        long ageMs =
+                context.nowMs()
+                        + context.tables().clockSkewMs().orElse(0)
+                        - state.getCollectedAtMs();
+        long leftMs = GRACE.toMillis() - Math.abs(ageMs);
+        return JobResult.again(
+                leftMs <= 0
+                        ? context.interval()
+                        : Duration.ofMillis(
+                                leftMs + context.random().nextLong(COLLECTION_JITTER.toMillis())));
     }
 
     private JobResult archive(LogArchiver log, RecoveryJobState.Builder state, Lease lease) {
@@ -177,12 +243,28 @@ public final class RecoveryJob implements JobHandler {
                 .setLogBytes(
                         state.getLogBytes() + DataWriter.storedBytes(copy.state().getFilesList()));
         review(log, segment, state);
+        LiveTable table = log.capture().table();
+        if (copy.state().getBytes() == 0
+                && !state.hasScan()
+                && table.isServing()
+                && context.jobs().allowsIdleTables()) {
+            IdleRecoveryJob.start(context, table.archive());
+            state.getIdleBuilder()
+                    .setAfter(copy.state().getTo())
+                    .setDefinition(
+                            IdleRecoveryJob.fingerprint(
+                                    segment.getManifest().getTable(),
+                                    segment.getManifest().getDays()));
+        }
         lease.checkpoint(state.build());
         captures.logs().delete(lease);
         if (!state.hasScan()) {
             captures.scans().delete(lease);
         }
         log.archive().deleteSuperseded(before);
+        if (state.hasIdle()) {
+            return untilCollection(state);
+        }
         return state.hasScan() ? next.get() : JobResult.again(context.interval());
     }
 

@@ -5,6 +5,7 @@ import io.grpc.Deadline;
 import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.format.Cursor;
 import io.kvasir.archive.format.DataWriter;
+import io.kvasir.archive.format.IdleSpans;
 import io.kvasir.archive.format.ItemChange;
 import io.kvasir.archive.format.KeySelection;
 import io.kvasir.archive.format.TableArchive;
@@ -117,10 +118,12 @@ public final class RestorePoints {
 
     private Optional<RestorePoint> ofLive(
             LiveTable table, RestoreSource source, Deadline deadline) {
+        IdleSpans idle = idleSpans(table.archive());
         Timeline timeline = context.tableArchive(table.archive(), table.id()).timeline();
+        long end = idle.reach(table.id(), timeline.end());
         boolean isRecent =
                 !source.hasTimeMs()
-                        || (source.getTimeMs() > Versions.millis(timeline.end())
+                        || (source.getTimeMs() > Versions.millis(end)
                                 && source.getTimeMs() <= context.nowMs() + FUTURE_MS_MAX);
         if (isRecent && timeline.baseFor(timeline.end()).isPresent()) {
             try {
@@ -128,11 +131,10 @@ public final class RestorePoints {
                 long wanted = Versions.endOf(source.getTimeMs());
                 TableCapture capture = new TableCapture(context, table, () -> deadline);
                 TableCapture.Moment now = capture.closePresent(wanted);
-                long unarchivedMs =
-                        Versions.millis(now.version()) - Versions.millis(timeline.end());
+                long unarchivedMs = Versions.millis(now.version()) - Versions.millis(end);
                 if (unarchivedMs > UNARCHIVED_MAX.toMillis()) {
-                    catchUp(capture, timeline, wanted);
-                } else if (now.since() <= timeline.end()) {
+                    catchUp(capture, wanted);
+                } else if (now.since() <= end) {
                     return Optional.of(
                             RestorePoint.newBuilder()
                                     .setArchive(table.archive())
@@ -146,9 +148,7 @@ public final class RestorePoints {
                             ErrorCode.UNAVAILABLE,
                             "table %s is archived up to %s, and its later changes are unavailable: %s"
                                     .formatted(
-                                            table.name(),
-                                            Versions.instant(timeline.end()),
-                                            e.getMessage()));
+                                            table.name(), Versions.instant(end), e.getMessage()));
                 }
                 LOG.info(
                         "Table {} is restorable only as far as it is archived: {}",
@@ -156,15 +156,19 @@ public final class RestorePoints {
                         e.getMessage());
             }
         }
-        return status(table.archive(), context.tableArchive(table.archive(), table.id()))
+        return status(table.archive(), context.tableArchive(table.archive(), table.id()), idle)
                 .flatMap(status -> within(status, source));
     }
 
-    private void catchUp(TableCapture capture, Timeline timeline, long version) {
+    private IdleSpans idleSpans(String archive) {
+        return IdleSpans.read(context.store(archive));
+    }
+
+    private void catchUp(TableCapture capture, long version) {
         LiveTable table = capture.table();
         try {
             new LogArchiver(context, capture, context.tableArchive(table.archive(), table.id()))
-                    .extend(timeline, version);
+                    .extend(version);
         } catch (UncheckedIOException e) {
             throw new RequestFailedException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
         }
@@ -228,14 +232,15 @@ public final class RestorePoints {
             }
             if (timeMs >= window.getFromMs() && timeMs <= window.getToMs()) {
                 long version = Versions.endOf(timeMs);
+                TableArchive archive =
+                        context.tableArchive(status.getArchive(), status.getTableId());
                 return Optional.of(
                         RestorePoint.newBuilder()
                                 .setArchive(status.getArchive())
                                 .setVersion(version)
                                 .setTable(
-                                        context.tableArchive(
-                                                        status.getArchive(), status.getTableId())
-                                                .definition(version))
+                                        archive.definition(
+                                                Math.min(version, archive.timeline().end())))
                                 .build());
             }
         }
@@ -294,11 +299,12 @@ public final class RestorePoints {
     public List<RecoveryStatus> recoverable(String table, String archiveName) {
         List<RecoveryStatus> found = new ArrayList<>();
         for (String name : context.archives(archiveName)) {
+            IdleSpans idle = idleSpans(name);
             for (TableArchive archive : TableArchive.all(context.store(name), table)) {
                 RecoveryStatus.Builder listed =
                         RecoveryStatus.newBuilder().setTableId(archive.id()).setArchive(name);
                 try {
-                    status(name, archive).ifPresent(listed::mergeFrom);
+                    status(name, archive, idle).ifPresent(listed::mergeFrom);
                     archive.corruption().ifPresent(listed::setError);
                 } catch (CorruptArchiveException e) {
                     if (!table.isEmpty()) {
@@ -322,26 +328,34 @@ public final class RestorePoints {
 
     /// The period counts back from the last archived change, so a lost cluster's tables stay
     /// restorable.
-    private Optional<RecoveryStatus> status(String name, TableArchive archive) {
+    private Optional<RecoveryStatus> status(String name, TableArchive archive, IdleSpans idle) {
         return archive.withTimeline(timeline ->
                 archive.newestManifest(timeline)
                         .map(newest -> {
                             String table = newest.getTable().getName();
                             Optional<LiveTable> live = context.archiving(table, archive.id(), name);
                             int days = live.map(LiveTable::days).orElse(newest.getDays());
-                            return RecoveryStatus.newBuilder()
-                                    .setTable(table)
-                                    .setTableId(archive.id())
-                                    .setArchive(name)
-                                    .setEnabled(live.isPresent())
-                                    .setDays(days)
-                                    .setDeleted(newest.getDeleted())
-                                    .addAllWindows(
-                                            RecoveryJob.windows(
-                                                    timeline,
-                                                    days,
-                                                    Versions.millis(timeline.restorableEnd())))
-                                    .build();
+                            RecoveryStatus status =
+                                    RecoveryStatus.newBuilder()
+                                            .setTable(table)
+                                            .setTableId(archive.id())
+                                            .setArchive(name)
+                                            .setEnabled(live.isPresent())
+                                            .setDays(days)
+                                            .setDeleted(newest.getDeleted())
+                                            .addAllWindows(
+                                                    RecoveryJob.windows(
+                                                            timeline,
+                                                            days,
+                                                            Versions.millis(
+                                                                    timeline.restorableEnd())))
+                                            .build();
+                            return timeline.restorableEnd() < timeline.end()
+                                    ? status
+                                    : status.toBuilder()
+                                            .clearWindows()
+                                            .addAllWindows(RecoveryJob.windows(status, idle))
+                                            .build();
                         }));
     }
 
@@ -424,8 +438,12 @@ public final class RestorePoints {
     /// Archives the log up to a point if necessary, and returns an archived version with its state.
     private long archived(RestorePoint point) {
         TableArchive archive = archive(point);
+        IdleSpans idle = idleSpans(point.getArchive());
         Timeline timeline = archive.timeline();
         if (timeline.end() < point.getVersion()) {
+            if (idle.reach(archive.id(), timeline.end()) >= point.getVersion()) {
+                return timeline.end();
+            }
             // Looked up first: a deleted table is released only after its last segment is written.
             Optional<LiveTable> live =
                     context.archiving(point.getTable().getName(), archive.id(), point.getArchive());
@@ -442,7 +460,7 @@ public final class RestorePoints {
                                             table,
                                             () -> Deadline.after(CALL_SECONDS, TimeUnit.SECONDS)),
                                     archive)
-                            .extend(timeline, point.getVersion()));
+                            .extend(point.getVersion()));
         }
         return point.getVersion();
     }

@@ -10,6 +10,11 @@ public interface SourceTables {
     /// Like [#describe], but falls back to the cached map while the control plane is down.
     Optional<LiveTable> find(String name);
 
+    /// Looks a table up without a remote call. One that is being deleted may be missing.
+    default Optional<LiveTable> cached(String name) {
+        return find(name);
+    }
+
     /// Asks the control plane for a table in any state.
     Optional<LiveTable> describe(String name, Caller caller);
 

@@ -1,5 +1,6 @@
 package io.kvasir.jobs.region;
 
+import io.kvasir.jobs.Job;
 import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -8,6 +9,7 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.GroupMember.Phase;
 import io.kvasir.proto.internal.v1.PeerRoute;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -22,6 +24,7 @@ public final class Coordinator {
     private final TableName table;
     private final String member;
     private final SettingsReconciler settings;
+    private List<Job.Key> idleLinks = List.of();
 
     /// @param replica as [#replica] returns it
     public Coordinator(Region region, PeerRoute replica) {
@@ -64,7 +67,20 @@ public final class Coordinator {
         GossipRound round = GossipRound.run(region, replica, links.report(replica));
         act(change(replica, stored -> settled(round.advanced(stored), round)), round);
         links.recordPeerErrors(region, replica, round.reports());
+        boolean isIdle =
+                round.failures().isEmpty()
+                        && !replica.isChanging()
+                        && links.jobs().stream().allMatch(Job::isIdle)
+                        && SettingsReconciler.isDone(replica);
+        idleLinks = isIdle ? links.jobs().stream().map(Job::key).toList() : List.of();
         return true;
+    }
+
+    /// The replica's links, if all were idle in the last round and it left nothing to do; otherwise
+    /// none. Peers gossip their own changes, so no round is urgent until the table or one of these
+    /// changes.
+    List<Job.Key> idleLinks() {
+        return idleLinks;
     }
 
     /// Calls the control plane only if the change has an effect on the known state.

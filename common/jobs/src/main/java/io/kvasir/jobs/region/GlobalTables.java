@@ -104,7 +104,7 @@ public final class GlobalTables {
         return replica.members().stream()
                 .map(member ->
                         links.withStatus(
-                                describe(replica, member), replica.routeTo(member), region.nowMs()))
+                                describe(replica, member), replica.routeTo(member), region))
                 .toList();
     }
 

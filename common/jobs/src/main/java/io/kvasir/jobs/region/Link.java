@@ -18,6 +18,7 @@ import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.PeerCut;
 import io.kvasir.proto.internal.v1.PeerPage;
 import io.kvasir.proto.internal.v1.PeerReadRequest;
+import io.kvasir.proto.internal.v1.PeerRoute;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -47,6 +48,7 @@ public final class Link {
     private final NavigableMap<Bytes, LinkCursor> cursors = new TreeMap<>();
     private final AtomicLong conflicts;
     private final AtomicLong closed = new AtomicLong();
+    private boolean isIdle;
 
     /// The result of a step.
     ///
@@ -80,6 +82,7 @@ public final class Link {
                 .addAllCursors(cursors.values())
                 .setConflicts(conflicts.get())
                 .setLagMs(lagMs())
+                .setIdle(isIdle)
                 .build();
     }
 
@@ -87,7 +90,49 @@ public final class Link {
         return cursors.getOrDefault(start, LinkCursor.getDefaultInstance()).hasDelayMs();
     }
 
+    PeerRoute route() {
+        return initial.getRoute();
+    }
+
+    /// The version up to which all cursors have the peer's log; 0 unless they are caught up.
+    synchronized long caughtUpTo() {
+        return cursors.values().stream()
+                .mapToLong(cursor -> cursor.hasDelayMs() ? completeTo(cursor) : 0)
+                .min()
+                .orElse(0);
+    }
+
+    private static long completeTo(LinkCursor cursor) {
+        return cursor.hasScanNext() ? 0 : Math.min(cursor.getPosition(), cursor.getReceived());
+    }
+
+    /// Advances the cursors over versions at which the peer's table has no write.
+    synchronized void skip(long after, long to) {
+        cursors.replaceAll((_, cursor) ->
+                completeTo(cursor) < after
+                        ? cursor
+                        : cursor.toBuilder()
+                                .setPosition(Math.max(cursor.getPosition(), to))
+                                .setReceived(Math.max(cursor.getReceived(), to))
+                                .build());
+    }
+
+    /// Reports no lag until [#resume], because [IdleLinks] watches the peer's log.
+    synchronized void suspend() {
+        isIdle = true;
+    }
+
+    /// @param currentMs the last time at which the peer was known to have no new write
+    synchronized void resume(long currentMs) {
+        isIdle = false;
+        cursors.replaceAll(
+                (_, cursor) -> cursor.toBuilder().clearDelayMs().setCurrentMs(currentMs).build());
+    }
+
     synchronized long lagMs() {
+        if (isIdle) {
+            return 0;
+        }
         long now = region.nowMs();
         long lag = 0;
         for (LinkCursor cursor : cursors.values()) {

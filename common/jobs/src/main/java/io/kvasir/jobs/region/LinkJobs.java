@@ -2,6 +2,7 @@ package io.kvasir.jobs.region;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.jobs.Job;
+import io.kvasir.jobs.SharedLease;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.proto.internal.v1.GroupMember;
@@ -175,11 +176,11 @@ record LinkJobs(List<Job> jobs) {
     }
 
     /// Adds the lag, conflicts, error and scan progress of a route.
-    TableReplica withStatus(TableReplica replica, PeerRoute route, long nowMs) {
+    TableReplica withStatus(TableReplica replica, PeerRoute route, Region region) {
         TableReplica.Builder status = replica.toBuilder();
         for (Job job : on(route)) {
             LinkState link = state(job);
-            long age = nowMs - job.updated().toEpochMilli();
+            long age = region.nowMs() - SharedLease.confirmed(region.jobs(), job).toEpochMilli();
             status.setLagMs(
                             Math.max(
                                     status.getLagMs(),

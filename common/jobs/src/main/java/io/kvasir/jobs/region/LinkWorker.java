@@ -1,6 +1,5 @@
 package io.kvasir.jobs.region;
 
-import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Lease;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
@@ -18,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,30 +45,34 @@ final class LinkWorker {
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    /// @param catchUpsByRegion limits the cursors that read full pages at a time, and so their
-    ///   memory
-    LinkWorker(Region region, Lease lease, Function<String, Semaphore> catchUpsByRegion) {
-        LinkState state = lease.job().state(LinkState.parser());
+    /// @param catchUps limits the cursors that read full pages at a time, and so their memory
+    LinkWorker(Region region, Lease lease, Link link, Semaphore catchUps) {
         this.region = region;
         this.lease = lease;
-        this.link = new Link(region, state);
-        this.route = state.getRoute();
-        this.catchUps = catchUpsByRegion.apply(route.getRegion());
+        this.link = link;
+        this.route = link.route();
+        this.catchUps = catchUps;
     }
 
-    /// Runs until the lease is lost or the router stops.
-    JobResult run(LinkMetrics metrics) throws InterruptedException {
-        LinkMetrics.Meters meters = metrics.add(link);
+    /// Runs until the link is idle, the lease is lost or the router stops.
+    IdleLinks.Watch run(LinkMetrics.Meters meters, IdleLinks idle) throws InterruptedException {
+        IdleLinks.Watch watch = idle.offer(link);
         try {
             var _ = threads.submit(this::cut);
-            while (true) {
+            while (!watch.isPolled() || !errors.isEmpty()) {
+                if (watch.hasEnded()) {
+                    watch = idle.offer(link);
+                }
                 startCursors(meters);
                 pause(CHECKPOINT_PERIOD);
                 checkpoint();
             }
+            return watch;
+        } catch (InterruptedException | RuntimeException e) {
+            watch.end();
+            throw e;
         } finally {
             threads.shutdownNow();
-            metrics.remove(link);
         }
     }
 

@@ -1,12 +1,14 @@
 package io.kvasir.jobs.region;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.GroupMember;
 import io.kvasir.proto.internal.v1.GroupMember.Phase;
@@ -20,6 +22,8 @@ import io.kvasir.proto.internal.v1.PeerPage;
 import io.kvasir.proto.internal.v1.PeerReadRequest;
 import io.kvasir.proto.internal.v1.PeerReport;
 import io.kvasir.proto.internal.v1.PeerRoute;
+import io.kvasir.proto.internal.v1.PeerWatchRequest;
+import io.kvasir.proto.internal.v1.PeerWatchResponse;
 import io.kvasir.proto.internal.v1.ReplicaGroup;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.routing.bulk.Cut;
@@ -27,12 +31,23 @@ import io.kvasir.routing.bulk.LogPage;
 import io.kvasir.routing.bulk.LogRead;
 import io.kvasir.routing.bulk.ScanPage;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// The server of other regions' calls.
 public final class LocalPeer implements Peer {
     static final Duration LONG_POLL = Duration.ofSeconds(2);
+
+    /// The time that a watch has for its partitions, beyond its wait.
+    static final Duration WATCH_TIMEOUT = Duration.ofSeconds(4);
+
+    static final int WATCH_WAIT_MS_MAX = 8_000;
+    static final int WATCHED_LOGS_MAX = 10_000;
 
     private final Region region;
 
@@ -172,6 +187,53 @@ public final class LocalPeer implements Peer {
                 .build();
     }
 
+    @Override
+    public PeerWatchResponse watchLogs(PeerWatchRequest request) {
+        long waitMs = Integer.toUnsignedLong(request.getWaitMs());
+        if (request.getLogsCount() == 0
+                || request.getLogsCount() > WATCHED_LOGS_MAX
+                || waitMs > WATCH_WAIT_MS_MAX) {
+            throw new InvalidArgumentException(
+                    "the request has %d logs and wait_ms %d; the limits are 1 to %d logs and %d ms"
+                            .formatted(
+                                    request.getLogsCount(),
+                                    waitMs,
+                                    WATCHED_LOGS_MAX,
+                                    WATCH_WAIT_MS_MAX));
+        }
+        boolean isAllowed = region.jobs().allowsIdleTables();
+        List<Optional<KeyspaceId>> tables = new ArrayList<>();
+        Map<KeyspaceId, Long> positions = new LinkedHashMap<>();
+        for (PeerReadRequest log : request.getLogsList()) {
+            tables.add(
+                    cachedSource(log.getRoute())
+                            .filter(replica -> isAllowed && !replica.isChanging())
+                            .map(replica -> replica.table().keyspace()));
+            tables.getLast().ifPresent(table -> positions.merge(table, log.getAfter(), Math::min));
+        }
+        Deadline deadline =
+                Deadline.after(waitMs + WATCH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        Map<KeyspaceId, Long> idleTo =
+                new HashMap<>(
+                        request.getCut()
+                                ? region.storage().cutIdle(positions, deadline)
+                                : positions);
+        if (!request.getCut() && tables.stream().allMatch(Optional::isPresent)) {
+            idleTo.keySet()
+                    .removeAll(
+                            region.storage()
+                                    .awaitChanges(positions, Duration.ofMillis(waitMs), deadline));
+        }
+        return PeerWatchResponse.newBuilder()
+                .addAllIdleTo(
+                        tables.stream()
+                                .map(table ->
+                                        table.map(keyspace -> idleTo.getOrDefault(keyspace, 0L))
+                                                .orElse(0L))
+                                .toList())
+                .build();
+    }
+
     private static PeerPage.Builder page(LocalReplica replica, List<ItemRecord> records) {
         int own = LocalReplica.origin(replica.self().getRegion());
         PeerPage.Builder page = PeerPage.newBuilder();
@@ -195,26 +257,29 @@ public final class LocalPeer implements Peer {
     /// The replica to read. It must list the caller, so that it keeps tombstones for it.
     private LocalReplica source(PeerRoute route) {
         TableName name = table(route);
-        Predicate<LocalReplica> isReady =
-                replica ->
-                        connects(route, replica)
-                                && replica.generation() == route.getGeneration()
-                                && replica.areRulesApplied();
-        LocalReplica replica =
-                region.tables()
-                        .cached(name)
-                        .map(LocalReplica::of)
-                        .filter(isReady)
-                        .orElseGet(() -> region.describe(name));
+        LocalReplica replica = cachedSource(route).orElseGet(() -> region.describe(name));
         if (!replica.id().equals(route.getTo())) {
             throw notReplica(name);
         }
-        if (!isReady.test(replica)) {
+        if (!isReady(route, replica)) {
             throw new RequestFailedException(
                     ErrorCode.TABLE_IN_USE,
                     "table " + name + " is still applying a change of its replicas");
         }
         return replica;
+    }
+
+    private Optional<LocalReplica> cachedSource(PeerRoute route) {
+        return region.tables()
+                .cached(table(route))
+                .map(LocalReplica::of)
+                .filter(replica -> isReady(route, replica));
+    }
+
+    private static boolean isReady(PeerRoute route, LocalReplica replica) {
+        return connects(route, replica)
+                && replica.generation() == route.getGeneration()
+                && replica.areRulesApplied();
     }
 
     private static boolean connects(PeerRoute route, LocalReplica replica) {

@@ -6,6 +6,8 @@ import io.kvasir.proto.internal.v1.PeerJoinRequest;
 import io.kvasir.proto.internal.v1.PeerPage;
 import io.kvasir.proto.internal.v1.PeerReadRequest;
 import io.kvasir.proto.internal.v1.PeerReport;
+import io.kvasir.proto.internal.v1.PeerWatchRequest;
+import io.kvasir.proto.internal.v1.PeerWatchResponse;
 
 /// Another region, as the `RegionLink` service describes it. Calls block for a bounded time and
 /// throw `RequestFailedException`; TABLE_NOT_FOUND means that the region no longer has the replica.
@@ -19,4 +21,6 @@ public interface Peer {
     PeerPage scan(PeerReadRequest request);
 
     PeerPage readLog(PeerReadRequest request);
+
+    PeerWatchResponse watchLogs(PeerWatchRequest request);
 }

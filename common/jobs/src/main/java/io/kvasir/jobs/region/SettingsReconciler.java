@@ -36,6 +36,13 @@ final class SettingsReconciler {
         }
     }
 
+    /// Whether the table has all shared settings, and reports none as rejected.
+    static boolean isDone(LocalReplica replica) {
+        return SettingConflicts.resolved(replica).equals(replica)
+                && SharedSettings.steps(replica).isEmpty()
+                && RejectedSettings.of(replica, replica.self()).isEmpty();
+    }
+
     private void apply(LocalReplica stored) {
         LocalReplica replica =
                 SettingConflicts.resolved(SharedSettings.observed(stored, region.nowMs()));

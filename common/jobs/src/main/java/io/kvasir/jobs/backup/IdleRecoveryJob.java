@@ -1,0 +1,177 @@
+package io.kvasir.jobs.backup;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.CodedOutputStream;
+import io.grpc.Deadline;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.IdleSpans;
+import io.kvasir.archive.format.Span;
+import io.kvasir.jobs.Job;
+import io.kvasir.jobs.JobHandler;
+import io.kvasir.jobs.JobResult;
+import io.kvasir.jobs.Lease;
+import io.kvasir.model.Versions;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.proto.internal.v1.IdleRecoveryState;
+import io.kvasir.proto.internal.v1.IdleSpanList;
+import io.kvasir.proto.internal.v1.RecoveryJobState;
+import io.kvasir.proto.v1.RecoveryStatus;
+import io.kvasir.proto.v1.Table;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// The job that extends the restorable time of all idle tables of one archive, which is its id. A
+/// run takes one log entry in each of their partitions and writes one object. It wakes the
+/// [RecoveryJob] of each table that it cannot prove unchanged.
+public record IdleRecoveryJob(BackupContext context) implements JobHandler {
+    public static final String KIND = "recovery-idle";
+
+    /// Their spans fit into a job's state. Further tables are archived by their own jobs.
+    private static final int TABLES_MAX = 14_000;
+
+    /// Bounds the time by which an unavailable partition delays the tables of the others.
+    private static final int CUT_SECONDS = 5;
+
+    /// Creates an archive's job unless it exists, and runs one that a wrong clock has postponed.
+    static void start(BackupContext context, String archive) {
+        Optional<Job> job = context.jobs().get(KIND, archive);
+        if (job.isEmpty()) {
+            context.jobs()
+                    .create(
+                            KIND,
+                            archive,
+                            IdleRecoveryState.newBuilder()
+                                    .setWriter(context.random().nextLong())
+                                    .build());
+        } else if (!job.get().isDueAt(context.jobs().now().plus(BackupWatcher.DELAY_MAX))) {
+            context.jobs().update(KIND, archive, late -> late.state(IdleRecoveryState.parser()));
+        }
+    }
+
+    /// The spans that the job has archived.
+    static IdleSpans spans(Optional<Job> job) {
+        return job.map(each ->
+                        IdleSpans.fromWire(each.state(IdleRecoveryState.parser()).getSpans()))
+                .orElseGet(IdleSpans::new);
+    }
+
+    static long fingerprint(Table definition, int days) {
+        byte[] bytes = new byte[definition.getSerializedSize()];
+        CodedOutputStream output = CodedOutputStream.newInstance(bytes);
+        output.useDeterministicSerialization();
+        try {
+            definition.writeTo(output);
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot serialize table " + definition.getName(), e);
+        }
+        return Hashing.farmHashFingerprint64().hashBytes(bytes).asLong() + days;
+    }
+
+    /// Whether a table's job is idle, and has archived the table's present definition.
+    static boolean covers(RecoveryJobState state, LiveTable table) {
+        return state.hasIdle()
+                && state.getIdle().getDefinition() == fingerprint(table.definition(), table.days());
+    }
+
+    @Override
+    public JobResult run(Lease lease) {
+        String archive = lease.job().id();
+        IdleRecoveryState state = lease.job().state(IdleRecoveryState.parser());
+        BackupStore store = context.store(archive);
+        IdleSpans known = IdleSpans.read(store, state.getWriter());
+        List<RecoveryJobState> tables =
+                context.jobs().upcoming().values().stream()
+                        .filter(job -> job.kind().equals(RecoveryJob.KIND))
+                        .map(RecoveryJob::state)
+                        .filter(table -> table.getStatus().getArchive().equals(archive))
+                        .toList();
+        if (tables.isEmpty()) {
+            known.delete(store);
+            return JobResult.DELETED;
+        }
+        // An archive that has lost these objects may have lost those of the tables too.
+        boolean isIntact = !known.isEmpty() || state.getSpans().getTablesCount() == 0;
+        if (!isIntact) {
+            wakeOthers(tables, Set.of(), lease);
+        }
+        IdleSpans next = new IdleSpans();
+        Set<String> unchanged =
+                extend(tables, known, next, isIntact && context.jobs().allowsIdleTables());
+        IdleSpanList spans = next.toWire();
+        try {
+            if (!spans.equals(state.getSpans())) {
+                known.replaceWith(next, store, state.getWriter(), context.random());
+                lease.checkpoint(state.toBuilder().setSpans(spans).build());
+            }
+        } finally {
+            if (isIntact) {
+                wakeOthers(tables, unchanged, lease);
+            }
+        }
+        return JobResult.again(context.interval());
+    }
+
+    private void wakeOthers(List<RecoveryJobState> tables, Set<String> unchanged, Lease lease) {
+        for (RecoveryJobState table : tables) {
+            if (table.hasIdle() && !unchanged.contains(table.getStatus().getTableId())) {
+                lease.check();
+                RecoveryJob.wake(context.jobs(), table.getStatus());
+            }
+        }
+    }
+
+    /// Adds the spans that are still needed to `next`, and returns the ids of the unchanged tables.
+    private Set<String> extend(
+            List<RecoveryJobState> tables, IdleSpans known, IdleSpans next, boolean mayCut) {
+        Map<KeyspaceId, Long> positions = new LinkedHashMap<>();
+        Map<KeyspaceId, RecoveryJobState> idle = new LinkedHashMap<>();
+        int listed = 0;
+        for (RecoveryJobState table : tables) {
+            RecoveryStatus status = table.getStatus();
+            String id = status.getTableId();
+            Optional<LiveTable> live =
+                    context.tables()
+                            .cached(status.getTable())
+                            .filter(each ->
+                                    each.id().equals(id)
+                                            && each.archive().equals(status.getArchive()));
+            Optional<Span> span = known.of(id);
+            boolean isNeeded =
+                    live.isPresent()
+                            || span.filter(each ->
+                                            status.getWindowsCount() > 0
+                                                    && status.getWindowsList().getLast().getToMs()
+                                                            < Versions.millis(each.to()))
+                                    .isPresent();
+            if (!isNeeded || ++listed > TABLES_MAX) {
+                continue;
+            }
+            span.ifPresent(each -> next.add(id, each.from(), each.to()));
+            if (mayCut && live.isPresent() && covers(table, live.get())) {
+                KeyspaceId keyspace = new KeyspaceId(live.get().definition().getKeyspace());
+                positions.put(keyspace, known.reach(id, table.getIdle().getAfter()));
+                idle.put(keyspace, table);
+            }
+        }
+        Map<KeyspaceId, Long> cuts =
+                context.storage().cutIdle(positions, Deadline.after(CUT_SECONDS, TimeUnit.SECONDS));
+        Set<String> unchanged = new HashSet<>();
+        idle.forEach((keyspace, table) -> {
+            Long closed = cuts.get(keyspace);
+            if (closed != null) {
+                String id = table.getStatus().getTableId();
+                long after = table.getIdle().getAfter();
+                // Only whole milliseconds are restorable.
+                next.add(id, after, Math.max(after, Versions.endOf(Versions.millis(closed) - 1)));
+                unchanged.add(id);
+            }
+        });
+        return unchanged;
+    }
+}

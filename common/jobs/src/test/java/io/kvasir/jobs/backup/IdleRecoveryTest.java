@@ -1,0 +1,344 @@
+package io.kvasir.jobs.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.KeySelection;
+import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.Lease;
+import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.Versions;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.proto.internal.v1.LoadOutcome;
+import io.kvasir.proto.internal.v1.LogRecord;
+import io.kvasir.proto.internal.v1.RestorePoint;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.RecoveryWindow;
+import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.proto.v1.Table;
+import io.kvasir.proto.v1.TableState;
+import io.kvasir.routing.Caller;
+import io.kvasir.routing.bulk.BulkStorage;
+import io.kvasir.routing.bulk.Cut;
+import io.kvasir.routing.bulk.LogPage;
+import io.kvasir.routing.bulk.LogRead;
+import io.kvasir.routing.bulk.ScanPage;
+import io.kvasir.routing.map.ClusterMap;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The recovery jobs of tables without writes, in virtual time.
+class IdleRecoveryTest {
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+    private static final String TABLE = "table1";
+
+    private Instant now = Instant.ofEpochSecond(1_000_000);
+    private Level level = Level.OF_BUILD;
+    private ClusterMap map = ClusterMap.EMPTY;
+    private final Logs logs = new Logs();
+    private final MemoryObjectStore objects = new MemoryObjectStore();
+    private final Jobs jobs = new Jobs(new MemoryJobStore(), () -> now, () -> level);
+    private final BackupContext context =
+            new BackupContext(
+                    new MapTables(),
+                    logs,
+                    jobs,
+                    new TreeMap<>(Map.of("main", new BackupStore(objects, ArchiveKeys.NONE))),
+                    new Random(1),
+                    INTERVAL,
+                    _ -> 1);
+    private final RestorePoints points = new RestorePoints(context);
+    private int runs;
+
+    @BeforeEach
+    void idle() {
+        IntStream.rangeClosed(1, 50).forEach(i -> put(i, 7));
+        new BackupWatcher(context, () -> map).wakeJobs();
+        rounds(20);
+        runs = 0;
+        logs.calls = 0;
+    }
+
+    @Test
+    void allTablesShareOneRunAndOneCutAlsoAfterARouterStarts() throws IOException {
+        int stored = objects.list("recovery/").size();
+        BackupWatcher started = new BackupWatcher(context, () -> map);
+        started.wakeJobs();
+        started.repairJobs();
+        rounds(10);
+
+        assertThat(runs).isEqualTo(10);
+        assertThat(logs.calls).isEqualTo(10);
+        assertThat(objects.list("recovery/")).hasSize(stored);
+    }
+
+    @Test
+    void theArchiveAloneRestoresARecentTime() {
+        logs.write();
+        rounds(20);
+        map = ClusterMap.EMPTY;
+
+        RestorePoint latest = points.resolve(RestoreSource.newBuilder().setTable(TABLE).build());
+        assertThat(Versions.millis(latest.getVersion())).isEqualTo(context.nowMs() - 1);
+        assertThat(hasItemAt(context.nowMs() - 1)).isTrue();
+    }
+
+    @Test
+    void aWriteIsArchivedInTheNextRound() {
+        long writtenMs = logs.write();
+        rounds(1);
+        map = ClusterMap.EMPTY;
+
+        assertThat(runs).isEqualTo(2);
+        assertThat(hasItemAt(writtenMs - 1)).isFalse();
+        assertThat(hasItemAt(writtenMs)).isTrue();
+    }
+
+    @Test
+    void aGapKeepsTheIdleTimeBeforeIt() {
+        long idleMs = context.nowMs() - 1;
+        logs.since = Versions.endOf(logs.write());
+        rounds(3);
+
+        assertThat(windows()).hasSize(2);
+        assertThat(windows().getFirst().getToMs()).isEqualTo(idleMs);
+    }
+
+    @Test
+    void switchingOffKeepsTheIdleTimeAndEndsItsRuns() {
+        long idleMs = context.nowMs() - 1;
+        put(1, 0);
+        rounds(10);
+        assertThat(runs).isEqualTo(11);
+        assertThat(windows().getLast().getToMs()).isEqualTo(idleMs);
+
+        put(1, 7);
+        new BackupWatcher(context, () -> map).repairJobs();
+        rounds(1);
+        assertThat(windows().getLast().getToMs()).isGreaterThan(idleMs);
+    }
+
+    @Test
+    void aChangeThatNoRouterWatchedIsArchived() {
+        put(1, 3);
+        rounds(1);
+        map = ClusterMap.EMPTY;
+        assertThat(points.recoverable(TABLE, "").getFirst().getDays()).isEqualTo(3);
+    }
+
+    @Test
+    void anEmptiedArchiveGetsNewBases() throws IOException {
+        for (var object : objects.list("recovery/")) {
+            objects.delete(object.key());
+        }
+        rounds(1);
+        assertThat(windows()).hasSize(1);
+    }
+
+    @Test
+    void anOlderRouterMakesEachTableWriteItsOwnSegments() {
+        level = Level.LEADER_LEASES;
+        rounds(3);
+        assertThat(Versions.millis(context.tableArchive("main", TABLE).timeline().end()))
+                .isEqualTo(context.nowMs());
+    }
+
+    @Test
+    void healthAndAgesFollowTheSharedJob() {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        BackupAges ages = new BackupAges(context, () -> map, meters);
+        ages.refreshContinuous();
+        assertThat(ages.problems()).isEmpty();
+        assertThat(meters.get("kvasir.backup.age").gauges())
+                .hasSize(50)
+                .allMatch(age -> age.value() < 1);
+
+        for (int i = 0; i < 4; i++) {
+            now = now.plus(INTERVAL);
+            jobs.acquire(jobs.due().getFirst())
+                    .orElseThrow()
+                    .run(_ -> {
+                        throw new IOException("S3 is down");
+                    });
+        }
+        ages.refreshContinuous();
+        assertThat(ages.problems())
+                .extracting(HealthProblem::getCode)
+                .containsExactly("archiving-stalled");
+    }
+
+    @Test
+    void idleTablesStillRenewTheirBasesAndExpire() throws IOException {
+        map = ClusterMap.EMPTY;
+        put(1, 1);
+        for (int day = 0; day < 10; day++) {
+            rounds(2);
+            now = now.plus(Duration.ofDays(1));
+        }
+        assertThat(objects.list("recovery/table1/manifests/base")).hasSizeBetween(2, 3);
+        assertThat(jobs.list(RecoveryJob.KIND, "")).hasSize(1);
+    }
+
+    private void put(int number, int days) {
+        Table.Builder table =
+                Table.newBuilder()
+                        .setName("table" + number)
+                        .setId("table" + number)
+                        .setKeyspace(number)
+                        .setState(TableState.ACTIVE)
+                        .setKeySchema(ClusterCodec.toWire(KeySchema.of("id", KeyType.S)));
+        if (days > 0) {
+            table.getManagedBuilder().getRecoveryBuilder().setDays(days).setArchive("main");
+        }
+        map = map.with(ClusterCodec.fromWire(table.build()));
+    }
+
+    private void rounds(int count) {
+        for (int i = 0; i < count; i++) {
+            now = now.plus(INTERVAL);
+            while (!jobs.due().isEmpty()) {
+                Lease lease = jobs.acquire(jobs.due().getFirst()).orElseThrow();
+                lease.run(
+                        lease.job().kind().equals(RecoveryJob.KIND)
+                                ? new RecoveryJob(context)
+                                : new IdleRecoveryJob(context));
+                assertThat(lease.job().error()).isEmpty();
+                runs++;
+            }
+        }
+    }
+
+    private List<RecoveryWindow> windows() {
+        return points.recoverable(TABLE, "").getFirst().getWindowsList();
+    }
+
+    private boolean hasItemAt(long timeMs) {
+        RestorePoint point =
+                points.resolve(
+                        RestoreSource.newBuilder().setTable(TABLE).setTimeMs(timeMs).build());
+        try (var items = points.items(point, KeySelection.ALL)) {
+            return items.hasNext();
+        }
+    }
+
+    /// Tables that are empty, except for at most one write to the first.
+    private final class Logs implements BulkStorage {
+        private final KeyspaceId first = new KeyspaceId(1);
+        private final Bytes key = GlobalKey.of(first, Bytes.utf8("a"), Bytes.EMPTY);
+        private long written;
+        long since;
+        int calls;
+
+        long write() {
+            written = Versions.startOf(context.nowMs() + 1000);
+            return Versions.millis(written);
+        }
+
+        @Override
+        public List<Cut> cut(
+                KeyRange range, long closedMin, long rulesVersionMin, Deadline deadline) {
+            calls++;
+            long version = Math.max(closedMin, Versions.startOf(context.nowMs()));
+            return List.of(new Cut(range, version, version, since, false));
+        }
+
+        @Override
+        public Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline) {
+            calls++;
+            Map<KeyspaceId, Long> idle = new HashMap<>(positions);
+            idle.computeIfPresent(first, (_, position) -> position < written ? null : position);
+            idle.replaceAll((_, _) -> Versions.startOf(context.nowMs()));
+            return idle;
+        }
+
+        @Override
+        public LogPage readLog(LogRead read, Deadline deadline) {
+            calls++;
+            LogRecord.Builder change = LogRecord.newBuilder().setCommit(written);
+            change.getStateBuilder()
+                    .setKey(ItemCodec.toWire(key))
+                    .setItem(ByteString.copyFromUtf8("item"));
+            return new LogPage(
+                    read.range(),
+                    read.range().contains(key) ? List.of(change.build()) : List.of(),
+                    read.until(),
+                    false);
+        }
+
+        @Override
+        public ScanPage scan(KeyRange range, long above, boolean tombstones, Deadline deadline) {
+            return new ScanPage(List.of(), Optional.empty());
+        }
+
+        @Override
+        public Set<KeyspaceId> awaitChanges(
+                Map<KeyspaceId, Long> positions, Duration waitMax, Deadline deadline) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public void fill(List<ItemRecord> records, Deadline deadline) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public List<LoadOutcome> replicate(
+                long generation, List<ItemRecord> records, Deadline deadline) {
+            throw new AssertionError();
+        }
+    }
+
+    private final class MapTables implements SourceTables {
+        @Override
+        public Optional<LiveTable> find(String name) {
+            return map.table(new TableName(name)).map(ClusterTables::live);
+        }
+
+        @Override
+        public Optional<LiveTable> describe(String name, Caller caller) {
+            return find(name);
+        }
+
+        @Override
+        public LiveTable hold(Table table, String backupId, Caller caller) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public void releaseHold(Table table, String backupId, Caller caller) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public void releaseDeleted(Table table, Caller caller) {
+            throw new AssertionError();
+        }
+    }
+}
