@@ -11,6 +11,7 @@ import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Lease;
 import io.kvasir.model.Versions;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.internal.v1.IdleRecoveryState;
 import io.kvasir.proto.internal.v1.IdleSpanList;
@@ -118,11 +119,19 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
     }
 
     private void wakeOthers(List<RecoveryJobState> tables, Set<String> unchanged, Lease lease) {
+        RequestFailedException failure = null;
         for (RecoveryJobState table : tables) {
             if (table.hasIdle() && !unchanged.contains(table.getStatus().getTableId())) {
                 lease.check();
-                RecoveryJob.wake(context.jobs(), table.getStatus());
+                try {
+                    RecoveryJob.wake(context.jobs(), table.getStatus());
+                } catch (RequestFailedException e) {
+                    failure = e;
+                }
             }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 
