@@ -28,6 +28,12 @@ final class ColumnFamilyScan {
     /// The gaps that a cache-only scan may cross, since each takes a new iterator.
     static final int GAPS_CROSSED_MAX = 16;
 
+    /// The listed keys that a cache-only scan may look up.
+    static final int CACHED_LOOKUPS_MAX = 128;
+
+    /// A gap in which a scan finds this many records is dropped: an iterator reads them faster.
+    static final int REFILLED_RECORDS = 256;
+
     private static final int UNLIMITED = 0;
     private static final int LENT_ARRAYS_MAX = 16;
     private static final byte[] NO_BYTES = new byte[0];
@@ -44,6 +50,7 @@ final class ColumnFamilyScan {
 
     private @Nullable Bytes lastKey;
     private boolean stopped;
+    private int lookups;
 
     /// Whether the scan has met a gap since `lastKey`.
     private boolean inGap;
@@ -117,11 +124,18 @@ final class ColumnFamilyScan {
         }
         try (ReadOptions options = AccessOptions.newReadOptions(tier)) {
             options.setSnapshot(view.snapshot);
+            int found = 0;
             for (Bytes key : backward ? keys.reversed() : keys) {
+                if (tier == Tier.CACHE && ++lookups > CACHED_LOOKUPS_MAX) {
+                    return false;
+                }
                 byte[] value = database.get(generation.handle(), options, key.array());
                 // RocksDB reports some cache misses as an empty value.
                 if (value != null && value.length == 0 && tier == Tier.CACHE) {
                     return false;
+                }
+                if (value != null && ++found == REFILLED_RECORDS) {
+                    generation.gaps().drop(part);
                 }
                 if (value != null && !visit(view, key, Bytes.ofOwned(value))) {
                     break;

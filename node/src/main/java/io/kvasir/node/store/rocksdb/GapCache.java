@@ -69,6 +69,11 @@ final class GapCache {
         watching.removeIf(view -> view.range.overlaps(range));
     }
 
+    /// Forgets the gaps that overlap a range. Later scans find those parts that still save time.
+    synchronized void drop(KeyRange range) {
+        gaps = gaps.without(range);
+    }
+
     boolean overlaps(KeyRange range) {
         return gaps.first(range, false) != null;
     }

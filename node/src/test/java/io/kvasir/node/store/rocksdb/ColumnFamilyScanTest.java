@@ -137,6 +137,24 @@ class ColumnFamilyScanTest {
     }
 
     @Test
+    void refilledGapIsIteratedAfterOneScan() {
+        int count = ColumnFamilyScan.REFILLED_RECORDS;
+        delete(0, RUN);
+        assertThat(head(Tier.DISK)).isEmpty();
+        put(0, count);
+        assertThat(scan(store, QUEUE, Direction.FORWARD, Tier.CACHE, count)).isNull();
+        assertThat(lookups()).isEqualTo(ColumnFamilyScan.CACHED_LOOKUPS_MAX);
+        for (int i = 0; i < 3; i++) {
+            assertThat(scan(store, QUEUE, Direction.FORWARD, Tier.DISK, RUN)).hasSize(count);
+        }
+        assertThat(lookups()).isEqualTo(ColumnFamilyScan.CACHED_LOOKUPS_MAX + count);
+    }
+
+    private long lookups() {
+        return node.rocksOptions().statistics.getTickerCount(TickerType.MEMTABLE_HIT);
+    }
+
+    @Test
     void fullestGapShrinksToItsEnds() {
         Gaps gaps = Gaps.NONE.with(range(0, 5)).with(range(10, 9000)).withRecord(key(1));
         for (int i = 0; i < Gaps.LISTED_MAX; i++) {
