@@ -38,7 +38,10 @@ final class StrayPass {
     private final PartitionState state;
     private final long sliceBytes;
     private final Deque<Place> places = new ArrayDeque<>();
-    private @Nullable KeyRange uncompacted;
+
+    /// Slices whose compaction was rejected. They delay no deletion, which may free the space that
+    /// they lack.
+    private final Deque<KeyRange> uncompacted = new ArrayDeque<>();
 
     /// A range of store keys that remains to be cleaned.
     ///
@@ -85,10 +88,10 @@ final class StrayPass {
     ///
     /// @return whether another step can follow at once
     boolean step(BackgroundPacer.Task task, Compactor compactor) {
-        if (uncompacted == null && places.isEmpty()) {
+        if (uncompacted.isEmpty() && places.isEmpty()) {
             return write(List.of(StrayEntries.cleaned(state.descriptor())));
         }
-        KeyRange slice = uncompacted == null ? deleteSlice(task) : uncompacted;
+        KeyRange slice = places.isEmpty() ? uncompacted.removeFirst() : deleteSlice(task);
         if (slice == null) {
             return false;
         }
@@ -96,8 +99,10 @@ final class StrayPass {
         boolean isCompact =
                 replica.store().storedBytes(slice) < COMPACTED_BYTES_MIN
                         || compactor.compact(replica.partition(), slice);
-        uncompacted = isCompact ? null : slice;
-        return isCompact;
+        if (!isCompact) {
+            uncompacted.addLast(slice);
+        }
+        return isCompact || !places.isEmpty();
     }
 
     /// @return the slice; null if the partition has changed, or the node is stopping

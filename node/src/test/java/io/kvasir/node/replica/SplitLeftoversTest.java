@@ -260,6 +260,20 @@ class SplitLeftoversTest {
     }
 
     @Test
+    void deletesAllCopiesAlthoughNoCompactionFits() {
+        Replica child = finish(logSplit());
+
+        for (Replica half : List.of(parent, child)) {
+            clean(half, (_, _) -> false);
+            assertThat(changes(half)).hasSize(RECORDS * 3 / 2);
+            assertThat(StrayEntries.isClean(half.store(), half.state())).isFalse();
+
+            clean(half, reclaimer);
+            assertHoldsOnlyItsHalf(half);
+        }
+    }
+
+    @Test
     void quotaCountsUncompactedCopiesOnlyWhileTheDiskIsShort() {
         finish(logSplit());
         clean(parent, (_, _) -> false);
