@@ -6,6 +6,7 @@ import io.kvasir.control.capacity.CapacityShares;
 import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
+import io.kvasir.control.state.EntryStamp;
 import io.kvasir.control.state.Evaluator;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
@@ -93,7 +94,7 @@ class CapacitySimulationTest {
         }
 
         private void run(Command command) {
-            state = Evaluator.evaluate(state, command).after(state);
+            state = state.apply(EntryStamp.NONE, Evaluator.evaluate(state, command).records());
         }
 
         long nanos() {

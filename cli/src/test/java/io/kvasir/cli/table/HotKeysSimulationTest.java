@@ -11,6 +11,7 @@ import io.kvasir.control.capacity.Enforcement;
 import io.kvasir.control.capacity.HotKeys;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
+import io.kvasir.control.state.EntryStamp;
 import io.kvasir.control.state.Evaluator;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
@@ -179,7 +180,7 @@ class HotKeysSimulationTest {
     }
 
     private void run(Command command) {
-        state = Evaluator.evaluate(state, command).after(state);
+        state = state.apply(EntryStamp.NONE, Evaluator.evaluate(state, command).records());
     }
 
     private Table table() {
