@@ -1,20 +1,16 @@
 package io.kvasir.proto;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.WireFormat;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
-import io.kvasir.proto.v1.AttributeValue;
-import io.kvasir.proto.v1.Item;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import io.kvasir.model.item.Item;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A lookup of one attribute in an encoded item, without decoding the others.
+/// A lookup of attributes in an encoded item, without decoding the others.
 public final class AttributeFinder {
     private AttributeFinder() {}
 
@@ -25,18 +21,13 @@ public final class AttributeFinder {
     /// @return empty if the attribute is missing or not a number
     /// @throws InvalidArgumentException if the item is malformed
     public static Optional<Decimal> number(Bytes item, Bytes name) {
-        Bytes value = value(item, name);
-        try {
-            return value == null
-                    ? Optional.empty()
-                    : number(CodedInputStream.newInstance(value.array()));
-        } catch (IOException e) {
-            throw notAnItem(e);
-        }
-    }
-
-    private static InvalidArgumentException notAnItem(IOException e) {
-        return new InvalidArgumentException("Not an item: " + e.getMessage());
+        return last(
+                item,
+                name,
+                in ->
+                        in.type() == ValueType.N
+                                ? Optional.of(in.number())
+                                : Optional.<Decimal>empty());
     }
 
     /// Returns an attribute's encoded value. Equal values have equal bytes, unless they contain
@@ -47,78 +38,51 @@ public final class AttributeFinder {
     /// @return an encoded kvasir.v1.AttributeValue; null if the attribute is missing
     /// @throws InvalidArgumentException if the item is malformed
     public static @Nullable Bytes value(Bytes item, Bytes name) {
-        byte[] bytes = item.array();
-        ItemFields fields = new ItemFields(bytes);
-        int found = -1;
-        int end = 0;
-        while (fields.next(bytes.length)) {
-            int entry = fields.end;
-            boolean isNamed = name.isEmpty();
-            int value = -1;
-            int valueEnd = 0;
-            while (fields.next(entry)) {
-                if (fields.isName()) {
-                    isNamed = fields.is(name.array());
-                } else {
-                    value = fields.at;
-                    valueEnd = fields.end;
-                }
-                fields.at = fields.end;
-            }
-            if (isNamed && value >= 0) {
-                // If a name occurs twice, the last one wins, as in protobuf maps.
-                found = value;
-                end = valueEnd;
-            }
-        }
-        if (fields.isOdd) {
-            return parsed(item, name);
-        }
-        return found < 0 ? null : Bytes.ofOwned(Arrays.copyOfRange(bytes, found, end));
-    }
-
-    /// The slow path, for an item with unexpected fields.
-    private static @Nullable Bytes parsed(Bytes item, Bytes name) {
-        try {
-            AttributeValue value =
-                    Item.parseFrom(item.array())
-                            .getAttributesMap()
-                            .get(new String(name.array(), StandardCharsets.UTF_8));
-            return value == null ? null : Bytes.ofOwned(value.toByteArray());
-        } catch (IOException e) {
-            throw notAnItem(e);
-        }
+        return last(item, name, in -> Optional.of(in.encodedValue())).orElse(null);
     }
 
     /// Returns an attribute's value, or null if it is missing.
     ///
     /// @param item an encoded kvasir.v1.Item
     /// @throws InvalidArgumentException if the item is malformed
-    public static io.kvasir.model.item.@Nullable AttributeValue find(Bytes item, String name) {
-        Bytes value = value(item, Bytes.utf8(name));
-        return value == null ? null : decode(value);
+    public static @Nullable AttributeValue find(Bytes item, String name) {
+        return last(item, Bytes.utf8(name), in -> Optional.of(in.value())).orElse(null);
     }
 
     /// Decodes a result of [#value].
-    public static io.kvasir.model.item.AttributeValue decode(Bytes value) {
+    public static AttributeValue decode(Bytes value) {
         try {
-            return ItemCodec.fromWire(AttributeValue.parseFrom(value.array()));
-        } catch (InvalidProtocolBufferException e) {
-            throw new InvalidArgumentException("Not an attribute value: " + e.getMessage());
+            return ItemReader.ofValue(value.array()).value();
+        } catch (InvalidProtocolBufferException | InvalidArgumentException irregular) {
+            try {
+                return ItemCodec.fromWire(
+                        io.kvasir.proto.v1.AttributeValue.parseFrom(value.array()));
+            } catch (InvalidProtocolBufferException e) {
+                throw new InvalidArgumentException("Not an attribute value: " + e.getMessage());
+            }
         }
     }
 
-    private static Optional<Decimal> number(CodedInputStream value) throws IOException {
-        Optional<Decimal> found = Optional.empty();
-        while (!value.isAtEnd()) {
-            int tag = value.readTag();
-            if (WireFormat.getTagFieldNumber(tag) == AttributeValue.N_FIELD_NUMBER) {
-                found = Optional.of(Decimal.parse(value.readStringRequireUtf8()));
-            } else {
-                var unused = value.skipField(tag);
-                found = Optional.empty();
-            }
-        }
-        return found;
+    /// Decodes only the named attributes, in the item's order.
+    ///
+    /// @param item an encoded kvasir.v1.Item
+    /// @throws InvalidArgumentException if the item is malformed
+    public static Item select(Bytes item, Set<String> names) {
+        return ItemReader.read(item, in -> new Item(in.entries(names::contains)));
+    }
+
+    private static <T> Optional<T> last(
+            Bytes item, Bytes name, ItemReader.Pass<Optional<T>> decode) {
+        return ItemReader.read(
+                item,
+                in -> {
+                    Optional<T> found = Optional.empty();
+                    while (in.next()) {
+                        if (in.isNamed(name)) {
+                            found = decode.over(in);
+                        }
+                    }
+                    return found;
+                });
     }
 }

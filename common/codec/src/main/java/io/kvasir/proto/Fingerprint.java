@@ -4,6 +4,7 @@ import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.WriteOperation;
@@ -29,7 +30,7 @@ public final class Fingerprint {
                 write.toBuilder().clearClientRequestToken().clearBlind().clearWithCollectionBytes();
         long values = 0;
         if (write.hasPut()) {
-            values = new Encoded(write.getPut().getItem()).item();
+            values = item(write.getPut().getItem());
             rest.getPutBuilder().clearItem();
         }
         if (write.getUpdate().getExpression().getValuesCount() > 0) {
@@ -64,119 +65,45 @@ public final class Fingerprint {
 
     /// Hashes a value, ignoring the order within maps and sets.
     public static long of(AttributeValue value) {
-        return new Encoded(value.toByteString()).value();
+        byte[] encoded = value.toByteArray();
+        try {
+            return value(ItemReader.ofValue(encoded));
+        } catch (InvalidProtocolBufferException invalid) {
+            // Binding the value reports the error, with DynamoDB's message.
+            return HASH.hashBytesToLong(encoded);
+        }
     }
 
-    /// A reader that hashes an encoded item or value in place.
-    private static final class Encoded {
-        private static final int FIRST_FIELD = 1;
-
-        /// Field numbers from here on are containers: a list, a map and three kinds of set.
-        private static final int LIST = 6;
-
-        private static final int MAP = 7;
-
-        private final byte[] bytes;
-        private int at;
-
-        Encoded(ByteString encoded) {
-            this.bytes = encoded.toByteArray();
+    private static long item(ByteString item) {
+        try {
+            return elements(ValueType.M, ItemReader.of(ItemCodec.fromWire(item)));
+        } catch (InvalidProtocolBufferException e) {
+            throw new InvalidArgumentException("malformed item in a put: " + e.getMessage());
         }
+    }
 
-        long value() {
-            return value(bytes.length);
-        }
+    private static long value(ItemReader in) throws InvalidProtocolBufferException {
+        return switch (in.type()) {
+            case S, N, B, BOOL, NULL -> in.hashValue(HASH);
+            case L, M, SS, NS, BS ->
+                    HASH.hashLongLongToLong(in.type().field, elements(in.type(), in.elements()));
+        };
+    }
 
-        long item() {
-            try {
-                return entries(bytes.length);
-            } catch (ArrayIndexOutOfBoundsException e) {
-                throw new InvalidArgumentException("malformed item in a put: it is truncated");
+    /// Chains the hashes of a list. Those of a map or set are summed, so that their order does not
+    /// matter.
+    private static long elements(ValueType container, ItemReader in)
+            throws InvalidProtocolBufferException {
+        long all = 0;
+        while (in.next()) {
+            if (container == ValueType.L) {
+                all = HASH.hashLongLongToLong(all, value(in));
+            } else if (container == ValueType.M) {
+                all += HASH.hashLongLongToLong(in.hashName(HASH), value(in));
+            } else {
+                all += value(in);
             }
         }
-
-        /// Sums the hashes of a map's entries, so that their order does not matter.
-        private long entries(int end) {
-            long sum = 0;
-            while (at < end) {
-                int next = field(end);
-                sum += entry(next);
-                at = next;
-            }
-            return sum;
-        }
-
-        /// Hashes a name and its value.
-        private long entry(int end) {
-            long name = 0;
-            long value = 0;
-            while (at < end) {
-                boolean isName = bytes[at] >>> 3 == FIRST_FIELD;
-                int next = field(end);
-                if (isName) {
-                    name = HASH.hashBytesToLong(bytes, at, next - at);
-                } else {
-                    value = value(next);
-                }
-                at = next;
-            }
-            return HASH.hashLongLongToLong(name, value);
-        }
-
-        private long value(int end) {
-            int start = at;
-            int kind = at < end ? bytes[at] >>> 3 : 0;
-            if (kind < LIST) {
-                return HASH.hashBytesToLong(bytes, start, end - start);
-            }
-            int inner = field(end);
-            long made =
-                    switch (kind) {
-                        case LIST -> elements(inner);
-                        case MAP -> entries(inner);
-                        default -> members(inner);
-                    };
-            return HASH.hashLongLongToLong(kind, made);
-        }
-
-        private long elements(int end) {
-            long all = 0;
-            while (at < end) {
-                int next = field(end);
-                all = HASH.hashLongLongToLong(all, value(next));
-                at = next;
-            }
-            return all;
-        }
-
-        /// Sums the hashes of a set's elements, so that their order does not matter.
-        private long members(int end) {
-            long sum = 0;
-            while (at < end) {
-                int next = field(end);
-                sum += HASH.hashBytesToLong(bytes, at, next - at);
-                at = next;
-            }
-            return sum;
-        }
-
-        /// Advances to the content of the next field, which must be length-delimited.
-        ///
-        /// @return the end offset of that content
-        private int field(int end) {
-            at++;
-            long length = 0;
-            int shift = 0;
-            byte next;
-            do {
-                next = bytes[at++];
-                length |= (long) (next & 0x7F) << shift;
-                shift += 7;
-            } while (next < 0 && shift < Long.SIZE);
-            if (length < 0 || length > end - at) {
-                throw new InvalidArgumentException("malformed item in a put: invalid field length");
-            }
-            return at + (int) length;
-        }
+        return all;
     }
 }

@@ -20,36 +20,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.function.Function;
 
 /// The protobuf codec for items and attribute values. `toWire` encodes client requests, and rejects
 /// text that UTF-8 cannot encode. Input from the wire or JSON is checked when it is parsed.
 public final class ItemCodec {
-    private static final Function<Decimal, String> PLAIN = Decimal::toString;
-
     private ItemCodec() {}
 
     /// @throws InvalidArgumentException if a name or string has an unpaired surrogate
     public static io.kvasir.proto.v1.Item toWire(Item item) {
-        io.kvasir.proto.v1.Item wire = encoded(item, PLAIN);
-        UnpairedSurrogates.reject(item.attributes());
-        return wire;
-    }
-
-    private static io.kvasir.proto.v1.Item encoded(Item item, Function<Decimal, String> numbers) {
         var wire = io.kvasir.proto.v1.Item.newBuilder();
-        item.attributes()
-                .forEach((name, value) -> wire.putAttributes(name, encoded(value, numbers, 1)));
+        item.attributes().forEach((name, value) -> wire.putAttributes(name, encoded(value, 1)));
+        UnpairedSurrogates.reject(item.attributes());
         return wire.build();
     }
 
     /// Encodes an item for the `bytes` fields of the internal protocol.
     public static ByteString toBytes(Item item) {
-        return toBytes(item, PLAIN);
-    }
-
-    static ByteString toBytes(Item item, Function<Decimal, String> numbers) {
-        return encoded(item, numbers).toByteString();
+        return toWire(ItemWriter.encode(item));
     }
 
     /// @throws InvalidArgumentException if a value is unset, a number is invalid, or a set is empty
@@ -60,8 +47,18 @@ public final class ItemCodec {
 
     /// @throws InvalidArgumentException if the item is malformed
     public static Item fromBytes(ByteString bytes) {
+        Bytes item = fromWire(bytes);
         try {
-            return fromWire(io.kvasir.proto.v1.Item.parseFrom(bytes));
+            return new Item(ItemReader.of(item).entries(name -> true));
+        } catch (InvalidProtocolBufferException | InvalidArgumentException irregular) {
+            return parse(item);
+        }
+    }
+
+    /// Decodes an item that [ItemReader] rejects, with the generated parser.
+    static Item parse(Bytes item) {
+        try {
+            return fromWire(io.kvasir.proto.v1.Item.parseFrom(item.array()));
         } catch (InvalidProtocolBufferException e) {
             throw new InvalidArgumentException("Not an item: " + e.getMessage());
         }
@@ -70,13 +67,12 @@ public final class ItemCodec {
     /// @throws InvalidArgumentException if a name or string has an unpaired surrogate, or the value
     ///   is nested too deeply: a receiver could parse neither it nor the rest of its message
     public static io.kvasir.proto.v1.AttributeValue toWire(AttributeValue value) {
-        var wire = encoded(value, PLAIN, 1);
+        var wire = encoded(value, 1);
         UnpairedSurrogates.reject("the value", value);
         return wire;
     }
 
-    private static io.kvasir.proto.v1.AttributeValue encoded(
-            AttributeValue value, Function<Decimal, String> numbers, int level) {
+    private static io.kvasir.proto.v1.AttributeValue encoded(AttributeValue value, int level) {
         boolean nests =
                 value instanceof AttributeValue.ListValue
                         || value instanceof AttributeValue.MapValue;
@@ -86,29 +82,28 @@ public final class ItemCodec {
         var wire = io.kvasir.proto.v1.AttributeValue.newBuilder();
         switch (value) {
             case AttributeValue.StringValue text -> wire.setS(text.value());
-            case AttributeValue.NumberValue number -> wire.setN(numbers.apply(number.value()));
+            case AttributeValue.NumberValue number -> wire.setN(number.value().toString());
             case AttributeValue.BinaryValue binary -> wire.setB(toWire(binary.value()));
             case AttributeValue.BoolValue bool -> wire.setBool(bool.value());
             case AttributeValue.NullValue none -> wire.setNull(true);
             case AttributeValue.ListValue list -> {
                 ListValue.Builder elements = ListValue.newBuilder();
                 list.elements()
-                        .forEach(element ->
-                                elements.addElements(encoded(element, numbers, level + 1)));
+                        .forEach(element -> elements.addElements(encoded(element, level + 1)));
                 wire.setL(elements);
             }
             case AttributeValue.MapValue map -> {
                 MapValue.Builder entries = MapValue.newBuilder();
                 map.entries()
                         .forEach((name, entry) ->
-                                entries.putEntries(name, encoded(entry, numbers, level + 1)));
+                                entries.putEntries(name, encoded(entry, level + 1)));
                 wire.setM(entries);
             }
             case AttributeValue.StringSet set ->
                     wire.setSs(StringSet.newBuilder().addAllElements(set.elements()));
             case AttributeValue.NumberSet set -> {
                 StringSet.Builder elements = StringSet.newBuilder();
-                set.elements().forEach(element -> elements.addElements(numbers.apply(element)));
+                set.elements().forEach(element -> elements.addElements(element.toString()));
                 wire.setNs(elements);
             }
             case AttributeValue.BinarySet set -> {
@@ -124,7 +119,7 @@ public final class ItemCodec {
     public static Map<String, io.kvasir.proto.v1.AttributeValue> toWire(
             Map<String, AttributeValue> values) {
         LinkedHashMap<String, io.kvasir.proto.v1.AttributeValue> wire = new LinkedHashMap<>();
-        values.forEach((name, value) -> wire.put(name, encoded(value, PLAIN, 1)));
+        values.forEach((name, value) -> wire.put(name, encoded(value, 1)));
         UnpairedSurrogates.reject(values);
         return wire;
     }

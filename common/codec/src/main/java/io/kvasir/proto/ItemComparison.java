@@ -1,10 +1,10 @@
 package io.kvasir.proto;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
-import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ public final class ItemComparison {
         if (item.equals(other)) {
             return true;
         }
-        Bytes name = firstChanged(item.array(), other.array());
+        Bytes name = firstChanged(item, other);
         return (name == null || isSameIn(item, other, name)) && parsed(item).equals(parsed(other));
     }
 
@@ -38,24 +38,19 @@ public final class ItemComparison {
     }
 
     /// Returns the name of the first entry whose bytes differ, or null if it cannot be determined.
-    private static @Nullable Bytes firstChanged(byte[] item, byte[] other) {
-        ItemFields left = new ItemFields(item);
-        ItemFields right = new ItemFields(other);
-        while (left.next(item.length) && right.next(other.length)) {
-            if (!Arrays.equals(item, left.at, left.end, other, right.at, right.end)) {
-                return name(item, left);
+    private static @Nullable Bytes firstChanged(Bytes item, Bytes other) {
+        ItemReader left = ItemReader.of(item);
+        ItemReader right = ItemReader.of(other);
+        try {
+            while (left.next() && right.next()) {
+                if (!left.hasSameBytes(right)) {
+                    return Bytes.utf8(left.name());
+                }
             }
-            left.at = left.end;
-            right.at = right.end;
+            return null;
+        } catch (InvalidProtocolBufferException irregular) {
+            return null;
         }
-        return null;
-    }
-
-    private static @Nullable Bytes name(byte[] item, ItemFields entry) {
-        int end = entry.end;
-        return entry.next(end) && entry.isName()
-                ? Bytes.ofOwned(Arrays.copyOfRange(item, entry.at, entry.end))
-                : null;
     }
 
     private static Item parsed(Bytes attributes) {

@@ -1,14 +1,16 @@
 package io.kvasir.proto;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
-import io.kvasir.proto.v1.AttributeValue;
-import java.io.IOException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// The encoding of items in the log and the store. It is the wire encoding, except that in a large
@@ -29,21 +31,26 @@ public final class StoredForm {
     /// The length prefixes around a number may grow with it.
     private static final int LENGTHS_BYTES = 3;
 
-    private static final int NAME_FIELD = 1;
-
     private StoredForm() {}
 
     /// Encodes an item for storage.
     public static ByteString of(Item item) {
-        return shortened(ItemCodec.toBytes(item));
+        return ItemCodec.toWire(shortened(ItemWriter.encode(item)));
     }
 
     /// Converts an item from the wire encoding to the stored one.
     ///
     /// @throws InvalidArgumentException if a large item is malformed
     public static ByteString shortened(ByteString item) {
-        return item.size() > PLAIN_BYTES_MAX && hasNumber(item, number -> true)
-                ? ItemCodec.toBytes(ItemCodec.fromBytes(item), StoredForm::shorter)
+        return item.size() > PLAIN_BYTES_MAX
+                ? ItemCodec.toWire(shortened(ItemCodec.fromWire(item)))
+                : item;
+    }
+
+    /// Like [#shortened(ByteString)], but copies nothing if no number changes.
+    public static Bytes shortened(Bytes item) {
+        return item.length() > PLAIN_BYTES_MAX
+                ? transcoded(item, StoredForm::mayShrink, StoredForm::shorter)
                 : item;
     }
 
@@ -51,42 +58,83 @@ public final class StoredForm {
     ///
     /// @throws InvalidArgumentException if a large item is malformed
     public static ByteString plain(ByteString stored) {
-        return mayBeShortened(stored) && hasNumber(stored, StoredForm::hasExponent)
-                ? ItemCodec.toBytes(ItemCodec.fromBytes(stored))
-                : stored;
+        if (!mayBeShortened(stored.size())) {
+            return stored;
+        }
+        Bytes copy = ItemCodec.fromWire(stored);
+        Bytes plain = expanded(copy);
+        // Responses share the bytes of a cached item instead of each holding a copy.
+        return plain.equals(copy) ? stored : ItemCodec.toWire(plain);
     }
 
     /// Returns a close upper bound on the size of the result of [#plain].
     public static long plainBytes(ByteString stored) {
-        if (!mayBeShortened(stored)) {
-            return stored.size();
-        }
-        AtomicLong more = new AtomicLong();
-        boolean unused =
-                hasNumber(
+        return mayBeShortened(stored.size())
+                ? stored.size()
+                        + ItemReader.read(ItemCodec.fromWire(stored), StoredForm::savedBytes)
+                : stored.size();
+    }
+
+    /// Changes some attributes of a stored item, without decoding the others. The result has the
+    /// bytes that [#of] returns for the whole changed item.
+    ///
+    /// @param names the attributes to replace, append or remove
+    /// @param values their new values; an attribute that has none is removed
+    /// @throws InvalidArgumentException if the item is malformed
+    public static Bytes changed(Bytes stored, Set<String> names, Item values) {
+        Function<Decimal, String> notation =
+                stored.length() > PLAIN_BYTES_MAX ? StoredForm::shorter : Decimal::toString;
+        Bytes changed =
+                ItemReader.read(
                         stored,
-                        number -> {
-                            if (hasExponent(number)) {
-                                int digits =
-                                        Decimal.parse(number.toStringUtf8()).toString().length();
-                                more.addAndGet(digits - number.size() + LENGTHS_BYTES);
-                            }
-                            return false;
-                        });
-        return stored.size() + more.get();
+                        in ->
+                                spliced(
+                                        in,
+                                        names,
+                                        values,
+                                        new ItemWriter(stored.length(), notation)));
+        // The size in plain digits decides the notation of all numbers, including the copied ones.
+        // Even a large item's may be plain, if release 0.1.0 stored it.
+        boolean mayBecomePlain =
+                changed.length() <= PLAIN_BYTES_MAX && mayBeShortened(stored.length());
+        return shortened(mayBecomePlain ? expanded(changed) : changed);
     }
 
-    private static boolean mayBeShortened(ByteString stored) {
-        return stored.size() > PLAIN_BYTES_MAX / SHORTENED_TIMES_MAX;
-    }
-
-    private static boolean hasExponent(ByteString number) {
-        for (int i = 0; i < number.size(); i++) {
-            if (number.byteAt(i) == 'E') {
-                return true;
+    private static Bytes spliced(ItemReader in, Set<String> names, Item values, ItemWriter out)
+            throws InvalidProtocolBufferException {
+        Map<String, AttributeValue> unwritten = new LinkedHashMap<>(values.attributes());
+        unwritten.keySet().retainAll(names);
+        while (in.next()) {
+            String name = in.name();
+            AttributeValue value = unwritten.remove(name);
+            if (value != null) {
+                out.attribute(name, value);
+            } else if (!names.contains(name)) {
+                in.copyElement(out);
             }
         }
-        return false;
+        unwritten.forEach(out::attribute);
+        return out.toBytes();
+    }
+
+    private static boolean mayBeShortened(int storedBytes) {
+        return storedBytes > PLAIN_BYTES_MAX / SHORTENED_TIMES_MAX;
+    }
+
+    private static Bytes expanded(Bytes item) {
+        return transcoded(item, ItemReader::hasExponent, Decimal::toString);
+    }
+
+    /// An exponent takes at least two characters, so it only shortens numbers like 1000 and 0.001.
+    private static boolean mayShrink(ItemReader number) {
+        if (number.length() < "1000".length()) {
+            return false;
+        }
+        byte[] text = number.array();
+        int first = number.offset() + (text[number.offset()] == '-' ? 1 : 0);
+        int last = number.offset() + number.length() - 1;
+        return (text[last] == '0' && text[last - 1] == '0' && text[last - 2] == '0')
+                || (text[first] == '0' && text[first + 2] == '0');
     }
 
     private static String shorter(Decimal number) {
@@ -95,76 +143,41 @@ public final class StoredForm {
         return exponential.length() < plain.length() ? exponential : plain;
     }
 
-    private static boolean hasNumber(ByteString item, Predicate<ByteString> wanted) {
-        CodedInputStream in = item.newCodedInput();
-        in.enableAliasing(true);
-        try {
-            return new Numbers(in, wanted).inEntries();
-        } catch (IOException e) {
-            throw new InvalidArgumentException("Not an item: " + e.getMessage());
+    private static Bytes transcoded(
+            Bytes item, Predicate<ItemReader> selected, Function<Decimal, String> notation) {
+        if (!ItemReader.read(item, in -> hasNumber(in, selected))) {
+            return item;
         }
+        return ItemReader.read(
+                item,
+                in -> {
+                    ItemWriter out = new ItemWriter(item.length(), notation);
+                    out.transcode(in, selected);
+                    return out.toBytes();
+                });
     }
 
-    /// A search for a number in an encoded item, without decoding the rest.
-    private record Numbers(CodedInputStream in, Predicate<ByteString> wanted) {
-        /// Searches the entries of an item or map.
-        private boolean inEntries() throws IOException {
-            boolean found = false;
-            while (!found && !in.isAtEnd()) {
-                int unusedTag = in.readTag();
-                int around = in.pushLimit(in.readRawVarint32());
-                while (!found && !in.isAtEnd()) {
-                    int tag = in.readTag();
-                    if (WireFormat.getTagFieldNumber(tag) == NAME_FIELD) {
-                        boolean unused = in.skipField(tag);
-                    } else {
-                        found = inMessage(this::inValue);
-                    }
-                }
-                in.popLimit(around);
-            }
-            return found;
+    private static boolean hasNumber(ItemReader in, Predicate<ItemReader> selected)
+            throws InvalidProtocolBufferException {
+        boolean found = false;
+        while (!found && in.next()) {
+            found =
+                    in.type() == ValueType.N
+                            ? selected.test(in)
+                            : in.type().mayContainNumbers() && hasNumber(in.elements(), selected);
         }
-
-        private boolean inValue() throws IOException {
-            if (in.isAtEnd()) {
-                return false;
-            }
-            int tag = in.readTag();
-            return switch (WireFormat.getTagFieldNumber(tag)) {
-                case AttributeValue.N_FIELD_NUMBER -> wanted.test(in.readBytes());
-                case AttributeValue.NS_FIELD_NUMBER ->
-                        inMessage(() -> inElements(() -> wanted.test(in.readBytes())));
-                case AttributeValue.L_FIELD_NUMBER ->
-                        inMessage(() -> inElements(() -> inMessage(this::inValue)));
-                case AttributeValue.M_FIELD_NUMBER -> inMessage(this::inEntries);
-                default -> {
-                    boolean unused = in.skipField(tag);
-                    yield false;
-                }
-            };
-        }
-
-        private boolean inElements(Part element) throws IOException {
-            boolean found = false;
-            while (!found && !in.isAtEnd()) {
-                int unusedTag = in.readTag();
-                found = element.find();
-            }
-            return found;
-        }
-
-        /// A match ends the search, so the rest of the message can stay unread.
-        private boolean inMessage(Part content) throws IOException {
-            int around = in.pushLimit(in.readRawVarint32());
-            boolean found = content.find();
-            in.popLimit(around);
-            return found;
-        }
+        return found;
     }
 
-    @FunctionalInterface
-    private interface Part {
-        boolean find() throws IOException;
+    private static long savedBytes(ItemReader in) throws InvalidProtocolBufferException {
+        long saved = 0;
+        while (in.next()) {
+            if (in.type().mayContainNumbers()) {
+                saved += savedBytes(in.elements());
+            } else if (in.type() == ValueType.N && in.hasExponent()) {
+                saved += in.number().toString().length() - in.length() + LENGTHS_BYTES;
+            }
+        }
+        return saved;
     }
 }

@@ -14,6 +14,7 @@ import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.testkit.Seeds;
+import io.kvasir.testkit.ValueGenerator;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;

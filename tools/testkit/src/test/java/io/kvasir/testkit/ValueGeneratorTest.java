@@ -1,8 +1,7 @@
-package io.kvasir.router.dynamodb.json;
+package io.kvasir.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.testkit.Seeds;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.kvasir.router.dynamodb.json;
+package io.kvasir.testkit;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 
 /// A generator of attribute values of all ten types: decimals over their whole range, strings with
 /// characters of one to four bytes, and binary values with runs of 00 and FF.
-final class ValueGenerator {
+public final class ValueGenerator {
     private static final int ELEMENTS_MAX = 4;
     private static final int TEXT_CHARS_MAX = 12;
     private static final int BYTES_MAX = 16;
@@ -44,7 +44,7 @@ final class ValueGenerator {
 
     private final RandomGenerator random;
 
-    ValueGenerator(RandomGenerator random) {
+    public ValueGenerator(RandomGenerator random) {
         this.random = random;
     }
 
@@ -104,7 +104,7 @@ final class ValueGenerator {
     }
 
     /// Returns a value of any of the ten types, nested at most `levels` deep.
-    AttributeValue value(int levels) {
+    public AttributeValue value(int levels) {
         return switch (random.nextInt(levels > 0 ? 10 : 8)) {
             case 0 -> AttributeValue.of(text(TEXT_CHARS_MAX));
             case 1 -> AttributeValue.of(decimal());
@@ -145,7 +145,7 @@ final class ValueGenerator {
 
     /// Returns an item of up to `attributesMax` attributes. Names come from a small set, so that
     /// items share them.
-    Item item(int attributesMax, int levels) {
+    public Item item(int attributesMax, int levels) {
         LinkedHashMap<String, AttributeValue> attributes = new LinkedHashMap<>();
         for (int n = random.nextInt(attributesMax + 1); n > 0; n--) {
             attributes.put("a" + random.nextInt(2 * attributesMax), value(levels));

@@ -1,0 +1,306 @@
+package io.kvasir.proto;
+
+import com.dynatrace.hash4j.hashing.Hasher64;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.Limits;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Decimal;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A cursor over the elements of an encoded item, map, list or set. It skips an element in constant
+/// time, without validating its content. If a name occurs twice, the last one counts, as in
+/// protobuf maps.
+///
+/// It reads what protobuf encoders write: one name and one value in each entry, in either order,
+/// and one type in each value. It throws at anything else, such as unknown fields. [#read] leaves
+/// those items to the generated parser, which therefore defines both their meaning and the error
+/// messages.
+public final class ItemReader {
+    static final int ELEMENT_TAG = 1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    static final int NAME_TAG = 1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    static final int VALUE_TAG = 2 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+    private static final int LENGTH_BITS_MAX = 28;
+    private static final @Nullable ValueType[] BY_TAG = new @Nullable ValueType[256];
+
+    static {
+        for (ValueType type : ValueType.values()) {
+            BY_TAG[type.tag] = type;
+        }
+    }
+
+    private final byte[] bytes;
+    private final int limit;
+    private final ValueType container;
+    private final int level;
+
+    /// The offsets of the current element, with its tag and length.
+    private int elementStart;
+
+    private int elementEnd;
+    private int nameStart;
+    private int nameEnd;
+
+    /// The offset of the value's kvasir.v1.AttributeValue. In a set, which has none, it is `start`.
+    private int valueStart;
+
+    /// The offsets of the value's content.
+    private int start;
+
+    private int end;
+    private ValueType type = ValueType.NULL;
+
+    private ItemReader(byte[] bytes, int from, int limit, ValueType container, int level) {
+        this.bytes = bytes;
+        this.elementEnd = from;
+        this.limit = limit;
+        this.container = container;
+        this.level = level;
+    }
+
+    /// Returns a cursor before the first attribute of an encoded kvasir.v1.Item.
+    public static ItemReader of(Bytes item) {
+        return new ItemReader(item.array(), 0, item.length(), ValueType.M, 1);
+    }
+
+    /// Returns a cursor at an encoded kvasir.v1.AttributeValue.
+    static ItemReader ofValue(byte[] value) throws InvalidProtocolBufferException {
+        ItemReader reader = new ItemReader(value, 0, 0, ValueType.L, 1);
+        reader.enterValue(0, value.length);
+        return reader;
+    }
+
+    /// A function of a cursor.
+    @FunctionalInterface
+    interface Pass<T> {
+        T over(ItemReader reader) throws InvalidProtocolBufferException;
+    }
+
+    /// Runs a pass over an item in any valid encoding. The pass may run twice.
+    ///
+    /// @throws InvalidArgumentException if the part that it reads is malformed
+    static <T> T read(Bytes item, Pass<T> pass) {
+        try {
+            return pass.over(of(item));
+        } catch (InvalidProtocolBufferException | InvalidArgumentException irregular) {
+            try {
+                return pass.over(of(ItemWriter.encode(ItemCodec.parse(item))));
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("a newly encoded item is unreadable", e);
+            }
+        }
+    }
+
+    /// Advances to the next element, if there is one.
+    public boolean next() throws InvalidProtocolBufferException {
+        if (elementEnd == limit) {
+            return false;
+        }
+        elementStart = elementEnd;
+        enterField(ELEMENT_TAG, elementStart, limit);
+        elementEnd = end;
+        valueStart = start;
+        switch (container) {
+            case M -> enterEntry();
+            case L -> enterValue(start, end);
+            case SS -> type = ValueType.S;
+            case NS -> type = ValueType.N;
+            case BS -> type = ValueType.B;
+            case S, N, B, BOOL, NULL ->
+                    throw new IllegalStateException(container + " has no elements");
+        }
+        return true;
+    }
+
+    private void enterEntry() throws InvalidProtocolBufferException {
+        boolean nameFirst = start < end && bytes[start] == NAME_TAG;
+        enterField(nameFirst ? NAME_TAG : VALUE_TAG, start, elementEnd);
+        int firstStart = start;
+        int firstEnd = end;
+        enterField(nameFirst ? VALUE_TAG : NAME_TAG, firstEnd, elementEnd);
+        require(end == elementEnd, "an entry has more than two fields");
+        nameStart = nameFirst ? firstStart : start;
+        nameEnd = nameFirst ? firstEnd : end;
+        enterValue(nameFirst ? start : firstStart, nameFirst ? end : firstEnd);
+    }
+
+    private void enterValue(int from, int to) throws InvalidProtocolBufferException {
+        ValueType found = from < to ? BY_TAG[bytes[from] & 0xFF] : null;
+        if (found == null) {
+            throw new InvalidProtocolBufferException("a value has no known type");
+        }
+        type = found;
+        valueStart = from;
+        if (found == ValueType.BOOL || found == ValueType.NULL) {
+            start = from + 1;
+            end = start + 1;
+            require(end == to && bytes[start] >= 0, "a boolean is not one byte");
+        } else {
+            enterField(found.tag, from, to);
+            require(end == to, "a value has several fields");
+        }
+    }
+
+    /// Sets `start` and `end` to the content of a length-delimited field.
+    private void enterField(int tag, int from, int to) throws InvalidProtocolBufferException {
+        int at = from + 1;
+        int length = 0;
+        byte next = -1;
+        for (int shift = 0; next < 0 && shift < LENGTH_BITS_MAX; shift += 7) {
+            require(at < bytes.length, "it is truncated");
+            next = bytes[at++];
+            length |= (next & 0x7F) << shift;
+        }
+        require(next >= 0 && length <= to - at, "invalid field length");
+        require(bytes[from] == tag, "unexpected field");
+        start = at;
+        end = at + length;
+    }
+
+    private static void require(boolean holds, String fault) throws InvalidProtocolBufferException {
+        if (!holds) {
+            throw new InvalidProtocolBufferException(fault);
+        }
+    }
+
+    public ValueType type() {
+        return type;
+    }
+
+    /// Returns a cursor before the first element of the current map, list or set.
+    public ItemReader elements() throws InvalidProtocolBufferException {
+        require(
+                level < Limits.NESTING_LEVELS_MAX || (type != ValueType.L && type != ValueType.M),
+                "it is nested too deeply");
+        return new ItemReader(bytes, start, end, type, level + 1);
+    }
+
+    public String name() throws InvalidProtocolBufferException {
+        return text(nameStart, nameEnd);
+    }
+
+    /// @param name in UTF-8
+    boolean isNamed(Bytes name) {
+        return Arrays.equals(bytes, nameStart, nameEnd, name.array(), 0, name.length());
+    }
+
+    public boolean bool() {
+        return bytes[start] != 0;
+    }
+
+    /// The array that has the current string, number or binary at [#offset]. Do not modify it.
+    public byte[] array() {
+        return bytes;
+    }
+
+    public int offset() {
+        return start;
+    }
+
+    public int length() {
+        return end - start;
+    }
+
+    /// Returns a copy of the current string, number or binary.
+    public byte[] content() {
+        return Arrays.copyOfRange(bytes, start, end);
+    }
+
+    public Decimal number() throws InvalidProtocolBufferException {
+        return Decimal.parse(text());
+    }
+
+    /// Whether the current number has the exponent of [StoredForm].
+    public boolean hasExponent() {
+        for (int i = start; i < end; i++) {
+            if (bytes[i] == 'E') {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private String text() throws InvalidProtocolBufferException {
+        return text(start, end);
+    }
+
+    private String text(int from, int to) throws InvalidProtocolBufferException {
+        String text = new String(bytes, from, to - from, StandardCharsets.UTF_8);
+        // The decoder replaces invalid bytes with this character, which valid text rarely has.
+        if (text.indexOf('\uFFFD') >= 0) {
+            byte[] valid = text.getBytes(StandardCharsets.UTF_8);
+            require(Arrays.equals(bytes, from, to, valid, 0, valid.length), "invalid UTF-8");
+        }
+        return text;
+    }
+
+    /// Decodes the current value.
+    AttributeValue value() throws InvalidProtocolBufferException {
+        return switch (type) {
+            case S -> AttributeValue.of(text());
+            case N -> AttributeValue.of(number());
+            case B -> AttributeValue.of(Bytes.ofOwned(content()));
+            case BOOL -> AttributeValue.of(bool());
+            case NULL -> new AttributeValue.NullValue();
+            case L -> new AttributeValue.ListValue(each(ItemReader::value));
+            case M -> new AttributeValue.MapValue(elements().entries(name -> true));
+            case SS -> AttributeValue.setOfStrings(each(element -> element.text()));
+            case NS -> AttributeValue.setOfNumbers(each(ItemReader::number));
+            case BS ->
+                    AttributeValue.setOfBinaries(each(element -> Bytes.ofOwned(element.content())));
+        };
+    }
+
+    private <T> List<T> each(Pass<T> decode) throws InvalidProtocolBufferException {
+        List<T> decoded = new ArrayList<>();
+        for (ItemReader elements = elements(); elements.next(); ) {
+            decoded.add(decode.over(elements));
+        }
+        return decoded;
+    }
+
+    /// Decodes those of the remaining entries whose names are wanted.
+    SequencedMap<String, AttributeValue> entries(Predicate<String> wanted)
+            throws InvalidProtocolBufferException {
+        SequencedMap<String, AttributeValue> entries = new LinkedHashMap<>();
+        while (next()) {
+            String name = name();
+            if (wanted.test(name)) {
+                entries.put(name, value());
+            }
+        }
+        return entries;
+    }
+
+    /// Returns the current value as an encoded kvasir.v1.AttributeValue.
+    Bytes encodedValue() {
+        return Bytes.ofOwned(Arrays.copyOfRange(bytes, valueStart, end));
+    }
+
+    boolean hasSameBytes(ItemReader other) {
+        return Arrays.equals(
+                bytes, elementStart, elementEnd, other.bytes, other.elementStart, other.elementEnd);
+    }
+
+    long hashName(Hasher64 hash) {
+        return hash.hashBytesToLong(bytes, nameStart, nameEnd - nameStart);
+    }
+
+    long hashValue(Hasher64 hash) {
+        return hash.hashBytesToLong(bytes, valueStart, end - valueStart);
+    }
+
+    void copyElement(ItemWriter out) {
+        out.raw(bytes, elementStart, elementEnd - elementStart);
+    }
+}

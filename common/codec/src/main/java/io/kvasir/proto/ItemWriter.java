@@ -1,0 +1,208 @@
+package io.kvasir.proto;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.Limits;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Decimal;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.item.ItemValidator;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// A single-pass encoder of a kvasir.v1.Item. It writes the same bytes as the generated classes.
+final class ItemWriter {
+    private static final int SPARE_BYTES = 128;
+
+    private final Function<Decimal, String> notation;
+    private byte[] bytes;
+    private int size;
+
+    ItemWriter(int expectedBytes, Function<Decimal, String> notation) {
+        this.bytes = new byte[expectedBytes + SPARE_BYTES];
+        this.notation = notation;
+    }
+
+    /// Encodes an item with its numbers in plain digits.
+    static Bytes encode(Item item) {
+        ItemWriter out = new ItemWriter(0, Decimal::toString);
+        item.attributes().forEach(out::attribute);
+        return out.toBytes();
+    }
+
+    /// @throws InvalidArgumentException if the value is nested too deeply
+    void attribute(String name, AttributeValue value) {
+        entry(name, value, 1);
+    }
+
+    Bytes toBytes() {
+        return Bytes.ofOwned(Arrays.copyOf(bytes, size));
+    }
+
+    private void entry(String name, AttributeValue value, int level) {
+        int entry = open(ItemReader.ELEMENT_TAG);
+        text(ItemReader.NAME_TAG, name);
+        value(ItemReader.VALUE_TAG, value, level);
+        close(entry);
+    }
+
+    private void value(int tag, AttributeValue value, int level) {
+        int message = open(tag);
+        switch (value) {
+            case AttributeValue.StringValue text -> text(ValueType.S.tag, text.value());
+            case AttributeValue.NumberValue number -> number(ValueType.N.tag, number.value());
+            case AttributeValue.BinaryValue binary ->
+                    field(ValueType.B.tag, binary.value().array());
+            case AttributeValue.BoolValue bool -> header(ValueType.BOOL.tag, bool.value() ? 1 : 0);
+            case AttributeValue.NullValue none -> header(ValueType.NULL.tag, 1);
+            case AttributeValue.ListValue list -> {
+                int below = below(level);
+                each(
+                        ValueType.L,
+                        list.elements(),
+                        element -> value(ItemReader.ELEMENT_TAG, element, below));
+            }
+            case AttributeValue.MapValue map -> {
+                int below = below(level);
+                int entries = open(ValueType.M.tag);
+                map.entries().forEach((name, entry) -> entry(name, entry, below));
+                close(entries);
+            }
+            case AttributeValue.StringSet set ->
+                    each(
+                            ValueType.SS,
+                            set.elements(),
+                            element -> text(ItemReader.ELEMENT_TAG, element));
+            case AttributeValue.NumberSet set ->
+                    each(
+                            ValueType.NS,
+                            set.elements(),
+                            element -> number(ItemReader.ELEMENT_TAG, element));
+            case AttributeValue.BinarySet set ->
+                    each(
+                            ValueType.BS,
+                            set.elements(),
+                            element -> field(ItemReader.ELEMENT_TAG, element.array()));
+        }
+        close(message);
+    }
+
+    private static int below(int level) {
+        if (level >= Limits.NESTING_LEVELS_MAX) {
+            throw ItemValidator.nestedTooDeep();
+        }
+        return level + 1;
+    }
+
+    private <T> void each(ValueType type, Collection<T> elements, Consumer<T> write) {
+        int container = open(type.tag);
+        elements.forEach(write);
+        close(container);
+    }
+
+    /// Copies the remaining attributes, and writes the selected numbers in this writer's notation.
+    void transcode(ItemReader attributes, Predicate<ItemReader> selected)
+            throws InvalidProtocolBufferException {
+        transcode(attributes, ValueType.M, selected);
+    }
+
+    private void transcode(ItemReader in, ValueType container, Predicate<ItemReader> selected)
+            throws InvalidProtocolBufferException {
+        while (in.next()) {
+            boolean mayChange =
+                    in.type() == ValueType.N ? selected.test(in) : in.type().mayContainNumbers();
+            if (!mayChange) {
+                in.copyElement(this);
+            } else if (container == ValueType.NS) {
+                number(ItemReader.ELEMENT_TAG, in.number());
+            } else if (container == ValueType.L) {
+                transcodeValue(ItemReader.ELEMENT_TAG, in, selected);
+            } else {
+                int entry = open(ItemReader.ELEMENT_TAG);
+                text(ItemReader.NAME_TAG, in.name());
+                transcodeValue(ItemReader.VALUE_TAG, in, selected);
+                close(entry);
+            }
+        }
+    }
+
+    private void transcodeValue(int tag, ItemReader in, Predicate<ItemReader> selected)
+            throws InvalidProtocolBufferException {
+        int message = open(tag);
+        if (in.type() == ValueType.N) {
+            number(ValueType.N.tag, in.number());
+        } else {
+            int container = open(in.type().tag);
+            transcode(in.elements(), in.type(), selected);
+            close(container);
+        }
+        close(message);
+    }
+
+    private void number(int tag, Decimal number) {
+        text(tag, notation.apply(number));
+    }
+
+    private void text(int tag, String text) {
+        field(tag, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void field(int tag, byte[] content) {
+        header(tag, content.length);
+        raw(content, 0, content.length);
+    }
+
+    void raw(byte[] source, int offset, int length) {
+        reserve(length);
+        System.arraycopy(source, offset, bytes, size, length);
+        size += length;
+    }
+
+    /// Starts a nested message, with one byte for its length.
+    ///
+    /// @return the offset of its content
+    private int open(int tag) {
+        header(tag, 0);
+        return size;
+    }
+
+    /// Ends a nested message. Moving the few long ones costs less than measuring all beforehand.
+    private void close(int start) {
+        int length = size - start;
+        int more = CodedOutputStream.computeUInt32SizeNoTag(length) - 1;
+        if (more > 0) {
+            reserve(more);
+            System.arraycopy(bytes, start, bytes, start + more, length);
+        }
+        size = varint(start - 1, length) + length;
+    }
+
+    private void header(int tag, int value) {
+        reserve(1 + CodedOutputStream.computeUInt32SizeNoTag(value));
+        bytes[size] = (byte) tag;
+        size = varint(size + 1, value);
+    }
+
+    /// @return the offset after it
+    private int varint(int offset, int value) {
+        int at = offset;
+        int rest = value;
+        for (; rest > 0x7F; rest >>>= 7) {
+            bytes[at++] = (byte) (rest | 0x80);
+        }
+        bytes[at] = (byte) rest;
+        return at + 1;
+    }
+
+    private void reserve(int more) {
+        if (more > bytes.length - size) {
+            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, size + more + SPARE_BYTES));
+        }
+    }
+}
