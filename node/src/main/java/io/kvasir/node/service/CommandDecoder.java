@@ -65,7 +65,7 @@ public final class CommandDecoder {
                             + "; it must be positive");
         }
         return new Change.Put(
-                ItemCodec.fromWire(StoredForm.shortened(put.getItem())), put.getSizeBytes());
+                StoredForm.shortened(ItemCodec.fromWire(put.getItem())), put.getSizeBytes());
     }
 
     private static ReturnedAttributes returned(WriteOperation wire) {

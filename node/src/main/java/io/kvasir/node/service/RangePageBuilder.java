@@ -5,7 +5,9 @@ import io.kvasir.model.Limits;
 import io.kvasir.model.capacity.CapacityUnits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.BoundCondition;
+import io.kvasir.model.expression.Path;
 import io.kvasir.model.expression.Projection;
+import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
 import io.kvasir.node.partition.format.StoredItem;
@@ -16,7 +18,10 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.PointedItem;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A builder for one page of a range read.
@@ -24,6 +29,8 @@ final class RangePageBuilder {
     private final ReadResponse.Builder response = ReadResponse.newBuilder();
     private final @Nullable BoundCondition filter;
     private final @Nullable Projection projection;
+    private final Set<String> filterAttributes;
+    private final Set<String> otherProjected;
     private final boolean countOnly;
     private final boolean pointed;
     private final int limit;
@@ -50,6 +57,9 @@ final class RangePageBuilder {
         this.hidden = hidden;
         this.filter = filter;
         this.projection = projection;
+        this.filterAttributes = filter == null ? Set.of() : Path.heads(filter.paths());
+        this.otherProjected = Path.heads(projection == null ? List.of() : projection.paths());
+        otherProjected.removeAll(filterAttributes);
         this.countOnly = read.getCountOnly();
         this.pointed = read.getLocalIndex().getWithPointers();
         this.entryAttributes = read.getLocalIndex().getEntryAttributesList();
@@ -75,6 +85,11 @@ final class RangePageBuilder {
         if (VectorEntry.is(item.attributes())) {
             // Older routers and direct clients take a vector index for an ordinary one.
             throw new InvalidArgumentException("a vector index cannot be queried or scanned");
+        }
+        boolean decodes = filter != null || projection != null || !entryAttributes.isEmpty();
+        if (brief && decodes && item.attributes().length() >= Reader.BRIEF_BYTES_MAX) {
+            tooLong = true;
+            return false;
         }
         int sizeBytes = item.sizeBytes();
         int wholeBytes = 0;
@@ -114,23 +129,25 @@ final class RangePageBuilder {
             // Counts as scanned, like a filtered item, so that the page stays bounded.
             return false;
         }
-        if (filter == null && (countOnly || projection == null)) {
-            pass(item, null);
-            return true;
+        Item tested = filter == null ? Item.EMPTY : Reader.parse(item, filterAttributes);
+        if (filter != null && !filter.test(tested)) {
+            return false;
         }
-        Item parsed = Reader.parse(item);
-        boolean passes = filter == null || filter.test(parsed);
-        if (passes) {
-            pass(item, projection == null ? null : projection.project(parsed));
-        }
-        return passes;
-    }
-
-    private void pass(StoredItem item, @Nullable Item projected) {
         passed++;
         if (!countOnly) {
-            response.addItems(Reader.wire(item, projected));
+            response.addItems(Reader.wire(item, projected(item, tested)));
         }
+        return true;
+    }
+
+    /// @param tested the filter's attributes, which are not decoded again
+    private @Nullable Item projected(StoredItem item, Item tested) {
+        if (projection == null) {
+            return null;
+        }
+        SequencedMap<String, AttributeValue> named = new LinkedHashMap<>(tested.attributes());
+        named.putAll(Reader.parse(item, otherProjected).attributes());
+        return projection.project(new Item(named));
     }
 
     /// Ends the page here; more items may follow.

@@ -3,6 +3,7 @@ package io.kvasir.node.service;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.expression.Path;
 import io.kvasir.model.expression.Projection;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeyRange;
@@ -19,11 +20,13 @@ import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.ScanEnd;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.AttributeFinder;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A reader of keys and ranges in one partition's store. Cache-only pages are also limited in size,
@@ -73,6 +76,8 @@ public final class Reader {
         // Single gets: a RocksDB multi-get saves less than a microsecond per key.
         Projection projection =
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null;
+        Set<String> projected = projection == null ? Set.of() : Path.heads(projection.paths());
+        long itemBytes = 0;
         ReadResponse.Builder response = ReadResponse.newBuilder();
         for (ByteString requested : read.getKeysList()) {
             Bytes key = Space.ITEM.key(ItemCodec.fromWire(requested));
@@ -83,6 +88,10 @@ public final class Reader {
                 case Lookup.Absent _ ->
                         response.addItems(io.kvasir.proto.internal.v1.StoredItem.newBuilder());
                 case Lookup.Found(Bytes value) -> {
+                    itemBytes += value.length();
+                    if (projection != null && tier == Tier.CACHE && itemBytes >= BRIEF_BYTES_MAX) {
+                        return Optional.empty();
+                    }
                     StoredItem item = StoredItem.decode(key, value);
                     response.addItems(
                             hidden.is(key, item)
@@ -91,7 +100,7 @@ public final class Reader {
                                             item,
                                             projection == null
                                                     ? null
-                                                    : projection.project(parse(item))));
+                                                    : projection.project(parse(item, projected))));
                 }
             }
         }
@@ -161,8 +170,8 @@ public final class Reader {
         return new PointedPage(page(read, tier, hidden), read, owned, index, tier).read(store);
     }
 
-    static Item parse(StoredItem item) {
-        return ItemCodec.fromBytes(bytes(item.attributes()));
+    static Item parse(StoredItem item, Set<String> names) {
+        return AttributeFinder.select(item.attributes(), names);
     }
 
     /// @param projected replaces the whole item; null sends the stored bytes unchanged

@@ -15,19 +15,19 @@ import io.kvasir.model.vector.Nearest;
 import io.kvasir.model.vector.PackedVector;
 import io.kvasir.model.vector.Scorer;
 import io.kvasir.node.partition.format.StoredItem;
-import io.kvasir.node.partition.index.IndexEntry;
 import io.kvasir.node.partition.index.VectorEntry;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader;
+import io.kvasir.proto.AttributeFinder;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.VectorCodec;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.VectorSearch;
-import java.util.List;
 import java.util.OptionalDouble;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// One slice of a vector search: a bounded scan of index entries that keeps the best matches. An
@@ -44,7 +44,7 @@ final class SearchSlice {
     private final Scorer scorer;
     private final Nearest<VectorEntry> nearest;
     private final @Nullable BoundCondition filter;
-    private final List<String> filterAttributes;
+    private final Set<String> filterAttributes;
     private final @Nullable Projection projection;
     private final Reader.Hidden hidden;
     private final int limit;
@@ -64,10 +64,7 @@ final class SearchSlice {
         this.nearest =
                 new Nearest<>(distance, Math.clamp(search.getTopK(), 1, Limits.SEARCH_RESULTS_MAX));
         this.filter = read.hasFilter() ? expressions.filter(read.getFilter()) : null;
-        this.filterAttributes =
-                filter == null
-                        ? List.of()
-                        : filter.paths().stream().map(Path::head).distinct().toList();
+        this.filterAttributes = filter == null ? Set.of() : Path.heads(filter.paths());
         this.projection =
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null;
         this.hidden = hidden;
@@ -113,7 +110,7 @@ final class SearchSlice {
 
     private boolean passes(Bytes key, StoredItem item) {
         return !hidden.is(key, item)
-                && (filter == null || filter.test(IndexEntry.projected(item, filterAttributes)));
+                && (filter == null || filter.test(Reader.parse(item, filterAttributes)));
     }
 
     private void keep(Nearest.Match<VectorEntry> match) {
@@ -125,13 +122,12 @@ final class SearchSlice {
     }
 
     private ByteString shown(VectorEntry entry) {
-        ByteString attributes = Reader.bytes(entry.attributes());
         if (projection == null) {
-            return attributes;
+            return Reader.bytes(entry.attributes());
         }
-        Item item = ItemCodec.fromBytes(attributes);
-        if (projection.paths().stream()
-                .anyMatch(path -> path.head().equals(search.getAttribute()))) {
+        Set<String> names = Path.heads(projection.paths());
+        Item item = AttributeFinder.select(entry.attributes(), names);
+        if (names.contains(search.getAttribute())) {
             item =
                     item.with(
                             search.getAttribute(),

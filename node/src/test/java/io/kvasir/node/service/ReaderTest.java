@@ -2,6 +2,7 @@ package io.kvasir.node.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -11,9 +12,12 @@ import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.KeysRead;
+import io.kvasir.proto.internal.v1.Projection;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +27,11 @@ class ReaderTest {
     private final Reader reader = new Reader(new ExpressionBinder());
 
     /// Holds items under the keys 0 to 299, all of them in memory.
-    private static final class Store implements StoreReader {
+    private record Store(ByteString item) implements StoreReader {
+        Store() {
+            this(ItemCodec.toBytes(Item.of("v", AttributeValue.of("x"))));
+        }
+
         @Override
         public Lookup get(Bytes key, Tier tier) {
             return new Lookup.Found(value(key));
@@ -39,9 +47,8 @@ class ReaderTest {
             return ScanEnd.COMPLETE;
         }
 
-        private static Bytes value(Bytes key) {
-            Item item = Item.of("v", AttributeValue.of("x"));
-            return new StoredItem(1, 2, ItemCodec.fromWire(ItemCodec.toBytes(item))).encode(key);
+        private Bytes value(Bytes key) {
+            return new StoredItem(1, 2, ItemCodec.fromWire(item)).encode(key);
         }
     }
 
@@ -85,5 +92,42 @@ class ReaderTest {
 
         assertThat(Reader.isBrief(keys(20))).isTrue();
         assertThat(Reader.isBrief(keys(ITEMS))).isFalse();
+    }
+
+    @Test
+    void decodesNoLargeItemInCacheTier() {
+        Store store =
+                new Store(ItemCodec.toBytes(Item.of("v", AttributeValue.of("x".repeat(140_000)))));
+        assertThat(projected(store, Tier.CACHE)).allMatch(Optional::isEmpty);
+        assertThat(projected(store, Tier.DISK)).allMatch(Optional::isPresent);
+        assertThat(reader.keys(store, keys(1), Tier.CACHE, Reader.Hidden.NONE)).isPresent();
+    }
+
+    @Test
+    void decodesOnlyNamedAttributes() {
+        Item shown = Item.of("w", AttributeValue.of(2)).with("v", AttributeValue.of(1));
+        var undecodable = io.kvasir.proto.v1.AttributeValue.newBuilder().setN("x").build();
+        var item =
+                ItemCodec.toWire(shown.with("tested", AttributeValue.of(1))).toBuilder()
+                        .putAttributes("other", undecodable);
+
+        assertThat(projected(new Store(item.build().toByteString()), Tier.CACHE))
+                .map(response -> response.orElseThrow().getItems(0).getItem())
+                .containsOnly(ItemCodec.toBytes(shown));
+    }
+
+    /// Reads one item by key, and one in a filtered page.
+    private List<Optional<ReadResponse.Builder>> projected(Store store, Tier tier) {
+        Projection projection = Projection.newBuilder().setExpression("w, v").build();
+        KeysRead key = keys(1).toBuilder().setProjection(projection).build();
+        RangeRead page =
+                RangeRead.newBuilder()
+                        .setLimit(1)
+                        .setProjection(projection)
+                        .setFilter(Expression.newBuilder().setText("tested = v"))
+                        .build();
+        return List.of(
+                reader.keys(store, key, tier, Reader.Hidden.NONE),
+                reader.range(store, page, KeyRange.ALL, tier, Reader.Hidden.NONE));
     }
 }

@@ -97,6 +97,14 @@ public final class BoundUpdate {
     /// @throws InvalidArgumentException with DynamoDB's message, if the update does not fit the
     ///   item or the result exceeds a limit
     public UpdateResult apply(Item old) {
+        return apply(old, 0);
+    }
+
+    /// Applies the update to a part of an item, and returns that part.
+    ///
+    /// @param old at least the attributes at which [#paths] start
+    /// @param otherBytes the size of the item's other attributes
+    public UpdateResult apply(Item old, long otherBytes) {
         @Nullable AttributeValue[] values = new @Nullable AttributeValue[actions.size()];
         long elements = 0;
         for (int i = 0; i < values.length; i++) {
@@ -110,7 +118,7 @@ public final class BoundUpdate {
         LinkedHashMap<String, AttributeValue> attributes = new LinkedHashMap<>(old.attributes());
         change(attributes, tree.attributes(), values);
         Item updated = new Item(attributes);
-        long bytes = ItemValidator.requireUpdatedItem(updated);
+        long bytes = ItemValidator.requireUpdatedItem(updated, otherBytes);
         return new UpdateResult(updated, bytes, targets());
     }
 

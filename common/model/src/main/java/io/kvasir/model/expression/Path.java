@@ -2,7 +2,9 @@ package io.kvasir.model.expression;
 
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A document path such as `a.b[3]`; the first step is a name.
@@ -18,6 +20,13 @@ public record Path(List<PathStep> steps) {
     /// Returns the top-level attribute; for a bound path, its real name.
     public String head() {
         return steps.getFirst().toString();
+    }
+
+    /// Returns a new set of the paths' top-level attributes.
+    public static Set<String> heads(List<Path> paths) {
+        Set<String> heads = new LinkedHashSet<>();
+        paths.forEach(path -> heads.add(path.head()));
+        return heads;
     }
 
     public boolean isNested() {

@@ -5,8 +5,8 @@ import java.util.List;
 
 /// An item after an update.
 ///
-/// @param item the whole item
-/// @param itemBytes its size by DynamoDB's rules
+/// @param item the item, or the part of it that the update was applied to
+/// @param itemBytes the whole item's size by DynamoDB's rules
 /// @param touched the update's target paths, whether or not their values changed
 public record UpdateResult(Item item, long itemBytes, List<Path> touched) {
     public UpdateResult {

@@ -5,8 +5,8 @@ import java.math.BigDecimal;
 /// Item sizes in bytes by DynamoDB's rules: UTF-8 names plus values. Source: AWS's developer guide,
 /// "item sizes and formats".
 public final class ItemSize {
-    private static final int CONTAINER_BYTES = 3;
-    private static final int ELEMENT_BYTES = 1;
+    static final int CONTAINER_BYTES = 3;
+    static final int ELEMENT_BYTES = 1;
 
     private ItemSize() {}
 

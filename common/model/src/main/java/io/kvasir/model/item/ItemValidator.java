@@ -4,6 +4,7 @@ import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue.ListValue;
 import io.kvasir.model.item.AttributeValue.MapValue;
+import java.util.Map;
 
 /// Validation of the limits that span a whole item: size, nesting depth and attribute names. The
 /// error messages are DynamoDB's.
@@ -19,14 +20,15 @@ public final class ItemValidator {
     /// @throws InvalidArgumentException if it is too large or nested too deeply, or a name is empty
     ///   or too long
     public static long requireItem(Item item) {
-        return require(item, "Item size has exceeded the maximum allowed size");
+        return require(item, 0, "Item size has exceeded the maximum allowed size");
     }
 
     /// Validates the result of an update. Only the size error differs from [#requireItem].
     ///
-    /// @return its size in bytes by DynamoDB's rules
-    public static long requireUpdatedItem(Item item) {
-        return require(item, UPDATED_TOO_LARGE);
+    /// @param otherBytes the size of unchanged attributes that `item` leaves out
+    /// @return the whole item's size in bytes by DynamoDB's rules
+    public static long requireUpdatedItem(Item item, long otherBytes) {
+        return require(item, otherBytes, UPDATED_TOO_LARGE);
     }
 
     /// Rejects oversized lists before they are built: each element takes at least one byte.
@@ -44,15 +46,13 @@ public final class ItemValidator {
     /// @throws InvalidArgumentException if it is nested too deeply, or a name in it is empty or too
     ///   long
     public static void requireValue(AttributeValue value) {
-        requireDepth(value, 1);
+        if (value instanceof MapValue || value instanceof ListValue) {
+            validatedSize(value, 1);
+        }
     }
 
-    private static long require(Item item, String tooLarge) {
-        for (var attribute : item.attributes().entrySet()) {
-            requireName(attribute.getKey());
-            requireDepth(attribute.getValue(), 1);
-        }
-        long bytes = ItemSize.of(item);
+    private static long require(Item item, long otherBytes, String tooLarge) {
+        long bytes = otherBytes + validatedSize(item.attributes(), 1);
         if (bytes > Limits.ITEM_BYTES_MAX) {
             throw new InvalidArgumentException(tooLarge);
         }
@@ -83,24 +83,34 @@ public final class ItemValidator {
                 "Nesting Levels have exceeded supported limits: Attributes in the item have nested levels beyond supported limit");
     }
 
-    /// The item itself is the first level, so maps and lists may nest one level less.
-    private static void requireDepth(AttributeValue value, int level) {
-        if (!(value instanceof MapValue) && !(value instanceof ListValue)) {
-            return;
+    private static long validatedSize(Map<String, AttributeValue> entries, int level) {
+        long bytes = 0;
+        for (var entry : entries.entrySet()) {
+            requireName(entry.getKey());
+            bytes += ItemSize.utf8Length(entry.getKey()) + validatedSize(entry.getValue(), level);
         }
+        return bytes;
+    }
+
+    private static long validatedSize(AttributeValue value, int level) {
+        if (value instanceof MapValue(var entries)) {
+            return containerSize(entries.size(), level) + validatedSize(entries, level + 1);
+        }
+        if (value instanceof ListValue(var elements)) {
+            long bytes = containerSize(elements.size(), level);
+            for (AttributeValue element : elements) {
+                bytes += validatedSize(element, level + 1);
+            }
+            return bytes;
+        }
+        return ItemSize.of(value);
+    }
+
+    /// The item itself is the first level, so maps and lists may nest one level less.
+    private static long containerSize(long elements, int level) {
         if (level >= Limits.NESTING_LEVELS_MAX) {
             throw nestedTooDeep();
         }
-        if (value instanceof MapValue(var entries)) {
-            for (var entry : entries.entrySet()) {
-                requireName(entry.getKey());
-                requireDepth(entry.getValue(), level + 1);
-            }
-        }
-        if (value instanceof ListValue(var elements)) {
-            for (AttributeValue element : elements) {
-                requireDepth(element, level + 1);
-            }
-        }
+        return ItemSize.CONTAINER_BYTES + elements * ItemSize.ELEMENT_BYTES;
     }
 }

@@ -18,7 +18,7 @@ class ItemValidatorTest {
         assertThatThrownBy(() -> ItemValidator.requireItem(larger))
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessage("Item size has exceeded the maximum allowed size");
-        assertThatThrownBy(() -> ItemValidator.requireUpdatedItem(larger))
+        assertThatThrownBy(() -> ItemValidator.requireUpdatedItem(larger, 0))
                 .hasMessage("Item size to update has exceeded the maximum allowed size");
     }
 

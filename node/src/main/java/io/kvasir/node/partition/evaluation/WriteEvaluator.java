@@ -1,13 +1,14 @@
 package io.kvasir.node.partition.evaluation;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.expression.Path;
 import io.kvasir.model.expression.UpdateResult;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.table.IndexValues;
 import io.kvasir.model.table.IndexValues.Source;
@@ -23,7 +24,6 @@ import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.AttributeFinder;
-import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.StoredForm;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class WriteEvaluator {
     private static final String CONDITION_FAILED = "The conditional request failed";
     private static final String PUT_TOO_LARGE = "Item size has exceeded the maximum allowed size";
-    private static final String UPDATE_TOO_LARGE =
-            "Item size to update has exceeded the maximum allowed size";
     private static final long TOKEN_VALID_MS = Limits.CLIENT_REQUEST_TOKEN_VALID_SECONDS * 1000L;
 
     private WriteEvaluator() {}
@@ -155,9 +153,10 @@ public final class WriteEvaluator {
             Function<Before, Evaluation> onSuccess) {
         Bytes key = Space.ITEM.key(command.key());
         Bytes stored = command.needsNoItem() ? null : context.view().apply(key);
-        Before before = new Before(stored == null ? null : StoredItem.decode(key, stored));
+        Before before = new Before(command, stored == null ? null : StoredItem.decode(key, stored));
         try {
-            if (command.condition().isPresent() && !command.condition().get().test(before.item())) {
+            if (command.condition().isPresent()
+                    && !command.condition().get().test(before.named())) {
                 return failed(
                         ErrorCode.CONDITION_FAILED,
                         CONDITION_FAILED,
@@ -174,12 +173,14 @@ public final class WriteEvaluator {
         }
     }
 
-    /// The item before a write, parsed lazily.
+    /// The item before a write. Only the attributes that its expressions name are decoded, lazily.
     private static final class Before {
+        private final WriteCommand command;
         private final @Nullable StoredItem stored;
         private @Nullable Item parsed;
 
-        Before(@Nullable StoredItem stored) {
+        Before(WriteCommand command, @Nullable StoredItem stored) {
+            this.command = command;
             this.stored = stored;
         }
 
@@ -195,15 +196,18 @@ public final class WriteEvaluator {
             return stored == null ? Optional.empty() : Optional.of(stored.attributes());
         }
 
-        Item item() {
+        Item named() {
             if (stored == null) {
                 return Item.EMPTY;
             }
             Item item = parsed;
             if (item == null) {
-                item =
-                        ItemCodec.fromBytes(
-                                UnsafeByteOperations.unsafeWrap(stored.attributes().array()));
+                List<Path> paths = new ArrayList<>();
+                command.condition().ifPresent(condition -> paths.addAll(condition.paths()));
+                if (command.change() instanceof Change.Update update) {
+                    paths.addAll(update.update().paths());
+                }
+                item = AttributeFinder.select(stored.attributes(), Path.heads(paths));
                 parsed = item;
             }
             return item;
@@ -247,19 +251,27 @@ public final class WriteEvaluator {
             return new Evaluation(
                     new WriteOutcome.Done(version, 0, 0, Optional.empty()), List.of());
         }
-        UpdateResult result = update.update().apply(before.exists() ? before.item() : update.key());
-        if (result.itemBytes() > Limits.ITEM_BYTES_MAX) {
-            return failed(ErrorCode.ITEM_TOO_LARGE, UPDATE_TOO_LARGE, Optional.empty(), before);
-        }
-        IndexValues.require(Source.RESULT, context.indexes(command.key()), result.item()::get);
+        long otherBytes = Math.max(0, before.sizeBytes() - ItemSize.of(before.named()));
+        UpdateResult result =
+                update.update().apply(before.exists() ? before.named() : update.key(), otherBytes);
+        Bytes attributes =
+                before.stored == null
+                        ? bytes(result.item())
+                        : StoredForm.changed(
+                                before.stored.attributes(),
+                                Path.heads(result.touched()),
+                                result.item());
+        IndexValues.require(
+                Source.RESULT,
+                context.indexes(command.key()),
+                name -> AttributeFinder.find(attributes, name));
         int size = (int) result.itemBytes();
-        Bytes attributes = bytes(result.item());
         Optional<Bytes> returned =
                 switch (command.returned()) {
                     case NONE -> Optional.empty();
                     case ALL_OLD -> before.attributes();
                     case ALL_NEW -> Optional.of(attributes);
-                    case UPDATED_OLD -> parts(result.updatedOld(before.item()));
+                    case UPDATED_OLD -> parts(result.updatedOld(before.named()));
                     case UPDATED_NEW -> parts(result.updatedNew());
                 };
         StoredItem after = new StoredItem(version, size, attributes);
