@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.batch.BatchScope;
@@ -21,6 +22,7 @@ import io.kvasir.routing.Caller;
 import io.kvasir.routing.wire.DataBackend;
 import io.kvasir.routing.wire.DataMethod;
 import io.kvasir.routing.wire.DataMethods;
+import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The `kvasir.v1.Data.Exchange` handler, which multiplexes requests over one call. Responses are
 /// sent in completion order, batched into messages. It runs on the event loop and never blocks.
+/// Large requests are parsed off the event loop.
 final class Exchanges {
     /// The limit of requests in flight per call. Above it, reading from the call pauses.
     private static final int IN_FLIGHT_MAX = 4096;
@@ -106,9 +109,30 @@ final class Exchanges {
                 paused = pending > IN_FLIGHT_MAX;
                 count = pending;
             }
-            BatchScope.run(() -> requests.getRequestsList().forEach(this::start));
-            if (count <= IN_FLIGHT_MAX) {
-                readNext(count);
+            if (hasLarge(requests)) {
+                Thread.startVirtualThread(Context.current().wrap(() -> startAll(requests, count)));
+            } else {
+                startAll(requests, count);
+            }
+        }
+
+        private static boolean hasLarge(RawExchangeRequests requests) {
+            for (ByteString request : requests.getRequestsList()) {
+                if (MemoryLimit.isLarge(request.size())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /// Reads the next message only afterwards, so that unparsed requests cannot pile up.
+        private void startAll(RawExchangeRequests requests, int inFlight) {
+            try {
+                BatchScope.run(() -> requests.getRequestsList().forEach(this::start));
+            } finally {
+                if (inFlight <= IN_FLIGHT_MAX) {
+                    readNext(inFlight);
+                }
             }
         }
 

@@ -57,6 +57,8 @@ class ExchangesTest {
     /// The data plane's pending requests.
     private final Queue<CompletableFuture<GetReply>> held = new ConcurrentLinkedQueue<>();
 
+    private final Queue<Boolean> onVirtualThread = new ConcurrentLinkedQueue<>();
+
     private final DataPlane data =
             (DataPlane)
                     Proxy.newProxyInstance(
@@ -64,6 +66,7 @@ class ExchangesTest {
                             new Class<?>[] {DataPlane.class},
                             (proxy, method, arguments) -> {
                                 CompletableFuture<GetReply> reply = new CompletableFuture<>();
+                                onVirtualThread.add(Thread.currentThread().isVirtual());
                                 held.add(reply);
                                 return reply;
                             });
@@ -126,6 +129,22 @@ class ExchangesTest {
         await().atMost(WAIT).until(() -> replies.size() == 2);
         call.onCompleted();
         await().atMost(WAIT).until(() -> completed);
+    }
+
+    @Test
+    void startsLargeRequestOffTheEventLoop() {
+        ExchangeRequest.Builder large = get(1).toBuilder();
+        large.getGetItemBuilder()
+                .setKey(ItemCodec.toWire(Item.of("id", AttributeValue.of("a".repeat(100_000)))));
+        StreamObserver<ExchangeRequests> call = exchange();
+        call.onNext(message(large.build()));
+        call.onNext(message(get(2)));
+        call.onCompleted();
+        await().atMost(WAIT).until(() -> held.size() == 2);
+        assertThat(onVirtualThread).containsExactly(true, false);
+        held.forEach(reply -> reply.complete(found()));
+        await().atMost(WAIT).until(() -> completed);
+        assertThat(replies).hasSize(2);
     }
 
     @Test
