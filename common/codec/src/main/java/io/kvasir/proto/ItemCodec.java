@@ -47,7 +47,7 @@ public final class ItemCodec {
 
     /// @throws InvalidArgumentException if the item is malformed
     public static Item fromBytes(ByteString bytes) {
-        Bytes item = fromWire(bytes);
+        Bytes item = BackingArray.of(bytes);
         try {
             return new Item(ItemReader.of(item).entries(name -> true));
         } catch (InvalidProtocolBufferException | InvalidArgumentException irregular) {

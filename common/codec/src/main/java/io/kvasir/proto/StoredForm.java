@@ -43,7 +43,7 @@ public final class StoredForm {
     /// @throws InvalidArgumentException if a large item is malformed
     public static ByteString shortened(ByteString item) {
         return item.size() > PLAIN_BYTES_MAX
-                ? ItemCodec.toWire(shortened(ItemCodec.fromWire(item)))
+                ? ItemCodec.toWire(shortened(BackingArray.of(item)))
                 : item;
     }
 
@@ -61,17 +61,13 @@ public final class StoredForm {
         if (!mayBeShortened(stored.size())) {
             return stored;
         }
-        Bytes copy = ItemCodec.fromWire(stored);
-        Bytes plain = expanded(copy);
-        // Responses share the bytes of a cached item instead of each holding a copy.
-        return plain.equals(copy) ? stored : ItemCodec.toWire(plain);
+        return ItemCodec.toWire(expanded(BackingArray.of(stored)));
     }
 
     /// Returns a close upper bound on the size of the result of [#plain].
     public static long plainBytes(ByteString stored) {
         return mayBeShortened(stored.size())
-                ? stored.size()
-                        + ItemReader.read(ItemCodec.fromWire(stored), StoredForm::savedBytes)
+                ? stored.size() + ItemReader.read(BackingArray.of(stored), StoredForm::savedBytes)
                 : stored.size();
     }
 

@@ -6,6 +6,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
@@ -241,16 +242,17 @@ final class RoutedBulkStorage implements BulkStorage {
                                 deadline));
     }
 
-    /// Nodes store items without parsing them, so a malformed one must be rejected here.
+    /// Nodes store items without parsing them, so a malformed one must be rejected here, and
+    /// another encoder's must be normalized.
     private static ItemRecord measured(ItemRecord record) {
         if (!record.hasItem()) {
             return record;
         }
         try {
-            long size = ItemSize.of(ItemCodec.fromBytes(record.getItem()));
+            Item item = ItemCodec.fromBytes(record.getItem());
             return record.toBuilder()
-                    .setItem(StoredForm.shortened(record.getItem()))
-                    .setSizeBytes((int) size)
+                    .setItem(StoredForm.of(item))
+                    .setSizeBytes((int) ItemSize.of(item))
                     .build();
         } catch (InvalidArgumentException e) {
             throw new RequestFailedException(

@@ -7,6 +7,7 @@ import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.partition.command.WriteCommand.RequestToken;
 import io.kvasir.node.partition.command.WriteCommand.ReturnedAttributes;
+import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.Fingerprint;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.StoredForm;
@@ -65,7 +66,7 @@ public final class CommandDecoder {
                             + "; it must be positive");
         }
         return new Change.Put(
-                StoredForm.shortened(ItemCodec.fromWire(put.getItem())), put.getSizeBytes());
+                StoredForm.shortened(BackingArray.of(put.getItem())), put.getSizeBytes());
     }
 
     private static ReturnedAttributes returned(WriteOperation wire) {

@@ -14,6 +14,8 @@ import java.util.function.Supplier;
 /// A dispatcher that takes requests with large items or expression values off the network threads.
 /// Decoding and hashing them can take milliseconds, for which all of a thread's calls would wait.
 final class LargeWrites {
+    static final long QUEUED_BYTES_MAX = 32 << 20;
+
     private final Executor threads;
     private final MemoryLimit queued;
 
@@ -24,7 +26,7 @@ final class LargeWrites {
         this.queued = queued;
     }
 
-    /// Starts a request's handler, on the calling thread unless one of its operations is large.
+    /// Starts a request's handler, on the calling thread unless its operations are large.
     <T> CompletableFuture<T> start(
             List<WriteOperation> operations, Supplier<CompletableFuture<T>> handler) {
         long bytes = bytesIfLarge(operations);
@@ -46,7 +48,7 @@ final class LargeWrites {
         return response;
     }
 
-    /// Returns the size of all operations, or 0 if each is small.
+    /// Returns the size of all operations, or 0 if they are small.
     private static long bytesIfLarge(List<WriteOperation> operations) {
         long total = 0;
         long largest = 0;
@@ -58,7 +60,7 @@ final class LargeWrites {
             total += bytes;
             largest = Math.max(largest, bytes);
         }
-        return MemoryLimit.isLarge(largest) ? total : 0;
+        return MemoryLimit.isLargeBatch(largest, total) ? total : 0;
     }
 
     private static long bytes(Expression expression) {

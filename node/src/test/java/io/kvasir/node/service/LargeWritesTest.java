@@ -62,4 +62,13 @@ class LargeWritesTest {
         assertThat(failing).isCompletedExceptionally();
         assertThat(start(large)).isNotDone();
     }
+
+    @Test
+    void movesManyMediumOperationsToThePool() {
+        var _ =
+                new LargeWrites(pool::add, new MemoryLimit(LargeWrites.QUEUED_BYTES_MAX))
+                        .start(Collections.nCopies(60, put(60_000)), CompletableFuture::new);
+
+        assertThat(pool).hasSize(1);
+    }
 }

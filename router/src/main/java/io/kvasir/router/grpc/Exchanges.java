@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Context;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.batch.BatchScope;
@@ -31,11 +32,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The `kvasir.v1.Data.Exchange` handler, which multiplexes requests over one call. Responses are
 /// sent in completion order, batched into messages. It runs on the event loop and never blocks.
 /// Large requests are parsed off the event loop.
 final class Exchanges {
+    private static final Logger LOG = LoggerFactory.getLogger(Exchanges.class);
+
     /// The limit of requests in flight per call. Above it, reading from the call pauses.
     private static final int IN_FLIGHT_MAX = 4096;
 
@@ -91,6 +96,7 @@ final class Exchanges {
         private boolean expired;
 
         private boolean halfClosed;
+        private boolean aborted;
         private boolean ended;
 
         Exchange(ServerCallStreamObserver<RawExchangeReplies> call) {
@@ -109,31 +115,40 @@ final class Exchanges {
                 paused = pending > IN_FLIGHT_MAX;
                 count = pending;
             }
-            if (hasLarge(requests)) {
-                Thread.startVirtualThread(Context.current().wrap(() -> startAll(requests, count)));
+            if (isLarge(requests)) {
+                Thread.ofVirtual()
+                        .uncaughtExceptionHandler((_, fault) -> abort(fault))
+                        .start(Context.current().wrap(() -> startAll(requests, count)));
             } else {
                 startAll(requests, count);
             }
         }
 
-        private static boolean hasLarge(RawExchangeRequests requests) {
+        private static boolean isLarge(RawExchangeRequests requests) {
+            long largest = 0;
+            long total = 0;
             for (ByteString request : requests.getRequestsList()) {
-                if (MemoryLimit.isLarge(request.size())) {
-                    return true;
-                }
+                largest = Math.max(largest, request.size());
+                total += request.size();
             }
-            return false;
+            return MemoryLimit.isLargeBatch(largest, total);
         }
 
         /// Reads the next message only afterwards, so that unparsed requests cannot pile up.
         private void startAll(RawExchangeRequests requests, int inFlight) {
-            try {
-                BatchScope.run(() -> requests.getRequestsList().forEach(this::start));
-            } finally {
-                if (inFlight <= IN_FLIGHT_MAX) {
-                    readNext(inFlight);
-                }
+            BatchScope.run(() -> requests.getRequestsList().forEach(this::start));
+            if (inFlight <= IN_FLIGHT_MAX) {
+                readNext(inFlight);
             }
+        }
+
+        /// Fails the call, as gRPC does after a fault on its own thread.
+        private void abort(Throwable fault) {
+            LOG.error("an exchange failed", fault);
+            synchronized (this) {
+                aborted = true;
+            }
+            write();
         }
 
         private void readNext(int requests) {
@@ -315,6 +330,10 @@ final class Exchanges {
 
         /// Returns the next message to write, or null if the writing thread can stop.
         private synchronized @Nullable RawExchangeReplies next() {
+            if (aborted && !ended) {
+                end();
+                call.onError(Status.UNKNOWN.withDescription("internal error").asRuntimeException());
+            }
             boolean some = !done.isEmpty() || closing;
             if (ended || !some || !call.isReady()) {
                 writing = false;

@@ -65,6 +65,9 @@ class ExchangesTest {
                             ExchangesTest.class.getClassLoader(),
                             new Class<?>[] {DataPlane.class},
                             (proxy, method, arguments) -> {
+                                if (this.faulty) {
+                                    throw new OutOfMemoryError("injected");
+                                }
                                 CompletableFuture<GetReply> reply = new CompletableFuture<>();
                                 onVirtualThread.add(Thread.currentThread().isVirtual());
                                 held.add(reply);
@@ -107,6 +110,8 @@ class ExchangesTest {
     private final Queue<ExchangeReply> replies = new ConcurrentLinkedQueue<>();
     private volatile boolean closing;
     private volatile boolean completed;
+    private volatile boolean failed;
+    private volatile boolean faulty;
 
     @AfterEach
     void stop() {
@@ -132,12 +137,18 @@ class ExchangesTest {
     }
 
     @Test
+    void failsCallAfterFaultOffTheEventLoop() {
+        faulty = true;
+
+        exchange().onNext(message(large()));
+
+        await().atMost(WAIT).until(() -> failed);
+    }
+
+    @Test
     void startsLargeRequestOffTheEventLoop() {
-        ExchangeRequest.Builder large = get(1).toBuilder();
-        large.getGetItemBuilder()
-                .setKey(ItemCodec.toWire(Item.of("id", AttributeValue.of("a".repeat(100_000)))));
         StreamObserver<ExchangeRequests> call = exchange();
-        call.onNext(message(large.build()));
+        call.onNext(message(large()));
         call.onNext(message(get(2)));
         call.onCompleted();
         await().atMost(WAIT).until(() -> held.size() == 2);
@@ -282,7 +293,9 @@ class ExchangesTest {
                             }
 
                             @Override
-                            public void onError(Throwable thrown) {}
+                            public void onError(Throwable thrown) {
+                                failed = true;
+                            }
 
                             @Override
                             public void onCompleted() {
@@ -311,5 +324,12 @@ class ExchangesTest {
 
     private static GetReply found() {
         return new GetReply(Optional.of(EncodedItem.of(item())), ReplyInfo.NONE);
+    }
+
+    private static ExchangeRequest large() {
+        ExchangeRequest.Builder large = get(1).toBuilder();
+        large.getGetItemBuilder()
+                .setKey(ItemCodec.toWire(Item.of("id", AttributeValue.of("a".repeat(100_000)))));
+        return large.build();
     }
 }

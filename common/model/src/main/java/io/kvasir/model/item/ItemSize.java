@@ -4,6 +4,9 @@ import java.math.BigDecimal;
 
 /// Item sizes in bytes by DynamoDB's rules: UTF-8 names plus values. Source: AWS's developer guide,
 /// "item sizes and formats".
+///
+/// Items are stored with their size, which an update only adjusts. A change to these rules must
+/// therefore measure stored items again.
 public final class ItemSize {
     static final int CONTAINER_BYTES = 3;
     static final int ELEMENT_BYTES = 1;

@@ -10,6 +10,8 @@ public final class MemoryLimit {
     /// Smaller messages are not counted: the limit on in-flight requests bounds them.
     private static final int LARGE_BYTES = 64 * 1024;
 
+    private static final int LARGE_BATCH_BYTES = 512 * 1024;
+
     /// A message is in memory several times: as received, decoded and forwarded.
     private static final int HEAP_SHARE = 8;
 
@@ -33,6 +35,12 @@ public final class MemoryLimit {
 
     public static boolean isLarge(long bytes) {
         return bytes > LARGE_BYTES;
+    }
+
+    /// Whether a batch of requests takes too long to decode on a network thread. The total has a
+    /// higher threshold, which spares the usual batches of small items a change of threads.
+    public static boolean isLargeBatch(long largestBytes, long totalBytes) {
+        return isLarge(largestBytes) || totalBytes > LARGE_BATCH_BYTES;
     }
 
     public long bytesMax() {

@@ -24,6 +24,7 @@ import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.AttributeFinder;
+import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.StoredForm;
 import java.util.ArrayList;
 import java.util.List;
@@ -196,6 +197,16 @@ public final class WriteEvaluator {
             return stored == null ? Optional.empty() : Optional.of(stored.attributes());
         }
 
+        /// Returns the size of all that [#named] omits. It measures the item only if the stored
+        /// size cannot be right.
+        long otherBytes() {
+            long namedBytes = ItemSize.of(named());
+            return stored == null || namedBytes <= stored.sizeBytes()
+                    ? sizeBytes() - namedBytes
+                    : ItemSize.of(ItemCodec.fromBytes(ItemCodec.toWire(stored.attributes())))
+                            - namedBytes;
+        }
+
         Item named() {
             if (stored == null) {
                 return Item.EMPTY;
@@ -251,9 +262,12 @@ public final class WriteEvaluator {
             return new Evaluation(
                     new WriteOutcome.Done(version, 0, 0, Optional.empty()), List.of());
         }
-        long otherBytes = Math.max(0, before.sizeBytes() - ItemSize.of(before.named()));
+
         UpdateResult result =
-                update.update().apply(before.exists() ? before.named() : update.key(), otherBytes);
+                update.update()
+                        .apply(
+                                before.exists() ? before.named() : update.key(),
+                                before.otherBytes());
         Bytes attributes =
                 before.stored == null
                         ? bytes(result.item())

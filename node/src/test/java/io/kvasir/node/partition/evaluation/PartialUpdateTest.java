@@ -121,6 +121,16 @@ class PartialUpdateTest {
     }
 
     @Test
+    void correctsImpossibleStoredSize() {
+        Item item = Item.of("n", HUGE).with("copied", binary(1_000));
+
+        Evaluation evaluation =
+                evaluate(StoredForm.of(item), 1, bound("ADD n :v", HUGE), Optional.empty());
+
+        assertThat(written(evaluation).sizeBytes()).isEqualTo(ItemSize.of(item));
+    }
+
+    @Test
     void decodesOnlyNamedAttributes() {
         var undecodable = io.kvasir.proto.v1.AttributeValue.newBuilder().setN("x").build();
         ByteString item =

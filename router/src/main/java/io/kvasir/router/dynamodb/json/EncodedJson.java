@@ -3,7 +3,7 @@ package io.kvasir.router.dynamodb.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.ItemReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,7 +18,7 @@ final class EncodedJson {
     /// @param item a serialized kvasir.v1.Item
     /// @throws InvalidProtocolBufferException if the bytes are not an item
     static void write(ByteString item, JsonGenerator json) throws IOException {
-        entries(ItemReader.of(ItemCodec.fromWire(item)), json);
+        entries(ItemReader.of(BackingArray.of(item)), json);
     }
 
     private static void entries(ItemReader in, JsonGenerator json) throws IOException {

@@ -15,6 +15,7 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.item.ItemValidator;
 import io.kvasir.proto.AttributeFinder;
+import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.Fingerprint;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.ItemComparison;
@@ -74,6 +75,18 @@ class ItemEncodingTest {
                 ? value
                 : new AttributeValue.MapValue(
                         Item.of("\uFFFD", nested(value, levels - 1)).attributes());
+    }
+
+    @Test
+    void readsWholeArraysInPlaceAndCopiesOtherStrings() {
+        ByteString item = ItemCodec.toBytes(Item.of("a", AttributeValue.of("x".repeat(10_000))));
+
+        assertThat(BackingArray.of(StoredForm.plain(item)).array())
+                .isSameAs(BackingArray.of(item).array());
+        for (ByteString other :
+                List.of(item.substring(1), item.substring(0, 9), item.concat(item))) {
+            assertThat(BackingArray.of(other).array()).isEqualTo(other.toByteArray());
+        }
     }
 
     @Test
@@ -185,7 +198,7 @@ class ItemEncodingTest {
         return exponential.length() < plain.length() ? exponential : plain;
     }
 
-    /// Token records store fingerprints, so they must never change.
+    /// Token records store fingerprints, so they must stay those of release 0.4.0.
     @Test
     void keepsFingerprints() {
         assertThat(fingerprints()).isEqualTo(8160356116339755521L);
