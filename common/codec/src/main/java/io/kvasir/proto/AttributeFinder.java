@@ -5,9 +5,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
-import io.kvasir.model.item.Item;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A lookup of attributes in an encoded item, without decoding the others.
@@ -61,14 +59,6 @@ public final class AttributeFinder {
                 throw new InvalidArgumentException("Not an attribute value: " + e.getMessage());
             }
         }
-    }
-
-    /// Decodes only the named attributes, in the item's order.
-    ///
-    /// @param item an encoded kvasir.v1.Item
-    /// @throws InvalidArgumentException if the item is malformed
-    public static Item select(Bytes item, Set<String> names) {
-        return ItemReader.read(item, in -> new Item(in.entries(names::contains)));
     }
 
     private static <T> Optional<T> last(

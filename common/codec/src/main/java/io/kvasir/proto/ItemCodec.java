@@ -49,7 +49,7 @@ public final class ItemCodec {
     public static Item fromBytes(ByteString bytes) {
         Bytes item = BackingArray.of(bytes);
         try {
-            return new Item(ItemReader.of(item).entries(name -> true));
+            return new Item(ItemReader.of(item).entries());
         } catch (InvalidProtocolBufferException | InvalidArgumentException irregular) {
             return parse(item);
         }

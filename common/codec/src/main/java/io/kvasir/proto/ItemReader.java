@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A cursor over the elements of an encoded item, map, list or set. It skips an element in constant
@@ -167,10 +166,15 @@ public final class ItemReader {
         end = at + length;
     }
 
-    private static void require(boolean holds, String fault) throws InvalidProtocolBufferException {
+    static void require(boolean holds, String fault) throws InvalidProtocolBufferException {
         if (!holds) {
             throw new InvalidProtocolBufferException(fault);
         }
+    }
+
+    /// The nesting level of the elements, which is 1 for an item's attributes.
+    int level() {
+        return level;
     }
 
     public ValueType type() {
@@ -253,7 +257,7 @@ public final class ItemReader {
             case BOOL -> AttributeValue.of(bool());
             case NULL -> new AttributeValue.NullValue();
             case L -> new AttributeValue.ListValue(each(ItemReader::value));
-            case M -> new AttributeValue.MapValue(elements().entries(name -> true));
+            case M -> new AttributeValue.MapValue(elements().entries());
             case SS -> AttributeValue.setOfStrings(each(element -> element.text()));
             case NS -> AttributeValue.setOfNumbers(each(ItemReader::number));
             case BS ->
@@ -269,15 +273,11 @@ public final class ItemReader {
         return decoded;
     }
 
-    /// Decodes those of the remaining entries whose names are wanted.
-    SequencedMap<String, AttributeValue> entries(Predicate<String> wanted)
-            throws InvalidProtocolBufferException {
+    /// Decodes the remaining entries.
+    SequencedMap<String, AttributeValue> entries() throws InvalidProtocolBufferException {
         SequencedMap<String, AttributeValue> entries = new LinkedHashMap<>();
         while (next()) {
-            String name = name();
-            if (wanted.test(name)) {
-                entries.put(name, value());
-            }
+            entries.put(name(), value());
         }
         return entries;
     }

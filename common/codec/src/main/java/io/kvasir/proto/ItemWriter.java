@@ -32,27 +32,29 @@ final class ItemWriter {
     /// Encodes an item with its numbers in plain digits.
     static Bytes encode(Item item) {
         ItemWriter out = new ItemWriter(0, Decimal::toString);
-        item.attributes().forEach(out::attribute);
+        item.attributes().forEach((name, value) -> out.entry(name, value, 1));
         return out.toBytes();
-    }
-
-    /// @throws InvalidArgumentException if the value is nested too deeply
-    void attribute(String name, AttributeValue value) {
-        entry(name, value, 1);
     }
 
     Bytes toBytes() {
         return Bytes.ofOwned(Arrays.copyOf(bytes, size));
     }
 
-    private void entry(String name, AttributeValue value, int level) {
-        int entry = open(ItemReader.ELEMENT_TAG);
-        text(ItemReader.NAME_TAG, name);
+    /// @throws InvalidArgumentException if the value is nested too deeply
+    void entry(String name, AttributeValue value, int level) {
+        int entry = openEntry(name);
         value(ItemReader.VALUE_TAG, value, level);
         close(entry);
     }
 
-    private void value(int tag, AttributeValue value, int level) {
+    /// Like [#open], for a map entry whose value follows.
+    int openEntry(String name) {
+        int entry = open(ItemReader.ELEMENT_TAG);
+        text(ItemReader.NAME_TAG, name);
+        return entry;
+    }
+
+    void value(int tag, AttributeValue value, int level) {
         int message = open(tag);
         switch (value) {
             case AttributeValue.StringValue text -> text(ValueType.S.tag, text.value());
@@ -124,8 +126,7 @@ final class ItemWriter {
             } else if (container == ValueType.L) {
                 transcodeValue(ItemReader.ELEMENT_TAG, in, selected);
             } else {
-                int entry = open(ItemReader.ELEMENT_TAG);
-                text(ItemReader.NAME_TAG, in.name());
+                int entry = openEntry(in.name());
                 transcodeValue(ItemReader.VALUE_TAG, in, selected);
                 close(entry);
             }
@@ -167,13 +168,13 @@ final class ItemWriter {
     /// Starts a nested message, with one byte for its length.
     ///
     /// @return the offset of its content
-    private int open(int tag) {
+    int open(int tag) {
         header(tag, 0);
         return size;
     }
 
     /// Ends a nested message. Moving the few long ones costs less than measuring all beforehand.
-    private void close(int start) {
+    void close(int start) {
         int length = size - start;
         int more = CodedOutputStream.computeUInt32SizeNoTag(length) - 1;
         if (more > 0) {

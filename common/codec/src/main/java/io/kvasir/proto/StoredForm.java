@@ -4,12 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.expression.Path;
+import io.kvasir.model.expression.UpdateResult;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -71,46 +69,31 @@ public final class StoredForm {
                 : stored.size();
     }
 
-    /// Changes some attributes of a stored item, without decoding the others. The result has the
-    /// bytes that [#of] returns for the whole changed item.
+    /// Changes some parts of a stored item, and copies the others. The result has the bytes that
+    /// [#of] returns for the whole changed item.
     ///
-    /// @param names the attributes to replace, append or remove
-    /// @param values their new values; an attribute that has none is removed
+    /// @param update the result of an update of the partial item that `selection` decoded
     /// @throws InvalidArgumentException if the item is malformed
-    public static Bytes changed(Bytes stored, Set<String> names, Item values) {
+    public static Bytes changed(Bytes stored, PathSelection selection, UpdateResult update) {
         Function<Decimal, String> notation =
                 stored.length() > PLAIN_BYTES_MAX ? StoredForm::shorter : Decimal::toString;
         Bytes changed =
                 ItemReader.read(
                         stored,
-                        in ->
-                                spliced(
-                                        in,
-                                        names,
-                                        values,
-                                        new ItemWriter(stored.length(), notation)));
+                        in -> {
+                            ItemWriter out = new ItemWriter(stored.length(), notation);
+                            selection.spliceEntries(
+                                    in,
+                                    Path.heads(update.touched()),
+                                    update.item().attributes(),
+                                    out);
+                            return out.toBytes();
+                        });
         // The size in plain digits decides the notation of all numbers, including the copied ones.
         // Even a large item's may be plain, if release 0.1.0 stored it.
         boolean mayBecomePlain =
                 changed.length() <= PLAIN_BYTES_MAX && mayBeShortened(stored.length());
         return shortened(mayBecomePlain ? expanded(changed) : changed);
-    }
-
-    private static Bytes spliced(ItemReader in, Set<String> names, Item values, ItemWriter out)
-            throws InvalidProtocolBufferException {
-        Map<String, AttributeValue> unwritten = new LinkedHashMap<>(values.attributes());
-        unwritten.keySet().retainAll(names);
-        while (in.next()) {
-            String name = in.name();
-            AttributeValue value = unwritten.remove(name);
-            if (value != null) {
-                out.attribute(name, value);
-            } else if (!names.contains(name)) {
-                in.copyElement(out);
-            }
-        }
-        unwritten.forEach(out::attribute);
-        return out.toBytes();
     }
 
     private static boolean mayBeShortened(int storedBytes) {

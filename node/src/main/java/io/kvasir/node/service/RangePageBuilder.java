@@ -5,9 +5,7 @@ import io.kvasir.model.Limits;
 import io.kvasir.model.capacity.CapacityUnits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.BoundCondition;
-import io.kvasir.model.expression.Path;
 import io.kvasir.model.expression.Projection;
-import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
 import io.kvasir.node.partition.format.StoredItem;
@@ -18,19 +16,17 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.PointedItem;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
-import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A builder for one page of a range read.
 final class RangePageBuilder {
     private final ReadResponse.Builder response = ReadResponse.newBuilder();
-    private final @Nullable BoundCondition filter;
-    private final @Nullable Projection projection;
-    private final Set<String> filterAttributes;
-    private final Set<String> otherProjected;
+    private final Predicate<StoredItem> filter;
+    private final Function<StoredItem, @Nullable Item> projection;
+    private final boolean hasExpression;
     private final boolean countOnly;
     private final boolean pointed;
     private final int limit;
@@ -55,11 +51,9 @@ final class RangePageBuilder {
             @Nullable Projection projection) {
         this.brief = brief;
         this.hidden = hidden;
-        this.filter = filter;
-        this.projection = projection;
-        this.filterAttributes = filter == null ? Set.of() : Path.heads(filter.paths());
-        this.otherProjected = Path.heads(projection == null ? List.of() : projection.paths());
-        otherProjected.removeAll(filterAttributes);
+        this.filter = Reader.matcher(filter);
+        this.projection = Reader.projector(projection);
+        this.hasExpression = filter != null || projection != null;
         this.countOnly = read.getCountOnly();
         this.pointed = read.getLocalIndex().getWithPointers();
         this.entryAttributes = read.getLocalIndex().getEntryAttributesList();
@@ -86,7 +80,7 @@ final class RangePageBuilder {
             // Older routers and direct clients take a vector index for an ordinary one.
             throw new InvalidArgumentException("a vector index cannot be queried or scanned");
         }
-        boolean decodes = filter != null || projection != null || !entryAttributes.isEmpty();
+        boolean decodes = hasExpression || !entryAttributes.isEmpty();
         if (brief && decodes && item.attributes().length() >= Reader.BRIEF_BYTES_MAX) {
             tooLong = true;
             return false;
@@ -129,25 +123,14 @@ final class RangePageBuilder {
             // Counts as scanned, like a filtered item, so that the page stays bounded.
             return false;
         }
-        Item tested = filter == null ? Item.EMPTY : Reader.parse(item, filterAttributes);
-        if (filter != null && !filter.test(tested)) {
+        if (!filter.test(item)) {
             return false;
         }
         passed++;
         if (!countOnly) {
-            response.addItems(Reader.wire(item, projected(item, tested)));
+            response.addItems(Reader.wire(item, projection.apply(item)));
         }
         return true;
-    }
-
-    /// @param tested the filter's attributes, which are not decoded again
-    private @Nullable Item projected(StoredItem item, Item tested) {
-        if (projection == null) {
-            return null;
-        }
-        SequencedMap<String, AttributeValue> named = new LinkedHashMap<>(tested.attributes());
-        named.putAll(Reader.parse(item, otherProjected).attributes());
-        return projection.project(new Item(named));
     }
 
     /// Ends the page here; more items may follow.

@@ -3,7 +3,7 @@ package io.kvasir.node.service;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
-import io.kvasir.model.expression.Path;
+import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.Projection;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeyRange;
@@ -20,13 +20,14 @@ import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.ScanEnd;
 import io.kvasir.node.store.StoreReader.Tier;
-import io.kvasir.proto.AttributeFinder;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.PathSelection;
 import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A reader of keys and ranges in one partition's store. Cache-only pages are also limited in size,
@@ -76,7 +77,7 @@ public final class Reader {
         // Single gets: a RocksDB multi-get saves less than a microsecond per key.
         Projection projection =
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null;
-        Set<String> projected = projection == null ? Set.of() : Path.heads(projection.paths());
+        Function<StoredItem, @Nullable Item> projected = projector(projection);
         long itemBytes = 0;
         ReadResponse.Builder response = ReadResponse.newBuilder();
         for (ByteString requested : read.getKeysList()) {
@@ -96,11 +97,7 @@ public final class Reader {
                     response.addItems(
                             hidden.is(key, item)
                                     ? io.kvasir.proto.internal.v1.StoredItem.getDefaultInstance()
-                                    : wire(
-                                            item,
-                                            projection == null
-                                                    ? null
-                                                    : projection.project(parse(item, projected))));
+                                    : wire(item, projected.apply(item)));
                 }
             }
         }
@@ -170,8 +167,21 @@ public final class Reader {
         return new PointedPage(page(read, tier, hidden), read, owned, index, tier).read(store);
     }
 
-    static Item parse(StoredItem item, Set<String> names) {
-        return AttributeFinder.select(item.attributes(), names);
+    /// Returns a function that projects an item, or yields null if there is no projection.
+    static Function<StoredItem, @Nullable Item> projector(@Nullable Projection projection) {
+        if (projection == null) {
+            return _ -> null;
+        }
+        PathSelection selection = PathSelection.of(projection.paths());
+        return item -> projection.project(selection.decode(item.attributes()));
+    }
+
+    static Predicate<StoredItem> matcher(@Nullable BoundCondition filter) {
+        if (filter == null) {
+            return _ -> true;
+        }
+        PathSelection selection = PathSelection.of(filter.paths());
+        return item -> filter.test(selection.decode(item.attributes()));
     }
 
     /// @param projected replaces the whole item; null sends the stored bytes unchanged

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.Path;
 import io.kvasir.model.expression.Projection;
 import io.kvasir.model.item.AttributeValue;
@@ -19,15 +18,15 @@ import io.kvasir.node.partition.index.VectorEntry;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader;
-import io.kvasir.proto.AttributeFinder;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.PathSelection;
 import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.VectorCodec;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.VectorSearch;
 import java.util.OptionalDouble;
-import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One slice of a vector search: a bounded scan of index entries that keeps the best matches. An
@@ -43,8 +42,7 @@ final class SearchSlice {
     private final DistanceFunction distance;
     private final Scorer scorer;
     private final Nearest<VectorEntry> nearest;
-    private final @Nullable BoundCondition filter;
-    private final Set<String> filterAttributes;
+    private final Predicate<StoredItem> filter;
     private final @Nullable Projection projection;
     private final Reader.Hidden hidden;
     private final int limit;
@@ -63,8 +61,8 @@ final class SearchSlice {
         this.scorer = new Scorer(distance, vector);
         this.nearest =
                 new Nearest<>(distance, Math.clamp(search.getTopK(), 1, Limits.SEARCH_RESULTS_MAX));
-        this.filter = read.hasFilter() ? expressions.filter(read.getFilter()) : null;
-        this.filterAttributes = filter == null ? Set.of() : Path.heads(filter.paths());
+        this.filter =
+                Reader.matcher(read.hasFilter() ? expressions.filter(read.getFilter()) : null);
         this.projection =
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null;
         this.hidden = hidden;
@@ -109,8 +107,7 @@ final class SearchSlice {
     }
 
     private boolean passes(Bytes key, StoredItem item) {
-        return !hidden.is(key, item)
-                && (filter == null || filter.test(Reader.parse(item, filterAttributes)));
+        return !hidden.is(key, item) && filter.test(item);
     }
 
     private void keep(Nearest.Match<VectorEntry> match) {
@@ -125,9 +122,8 @@ final class SearchSlice {
         if (projection == null) {
             return Reader.bytes(entry.attributes());
         }
-        Set<String> names = Path.heads(projection.paths());
-        Item item = AttributeFinder.select(entry.attributes(), names);
-        if (names.contains(search.getAttribute())) {
+        Item item = PathSelection.of(projection.paths()).decode(entry.attributes());
+        if (Path.heads(projection.paths()).contains(search.getAttribute())) {
             item =
                     item.with(
                             search.getAttribute(),

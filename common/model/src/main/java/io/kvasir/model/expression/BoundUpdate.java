@@ -102,8 +102,8 @@ public final class BoundUpdate {
 
     /// Applies the update to a part of an item, and returns that part.
     ///
-    /// @param old at least the attributes at which [#paths] start
-    /// @param otherBytes the size of the item's other attributes
+    /// @param old at least the values at [#paths], in their maps and lists
+    /// @param otherBytes the size of the whole item less that of `old`
     public UpdateResult apply(Item old, long otherBytes) {
         @Nullable AttributeValue[] values = new @Nullable AttributeValue[actions.size()];
         long elements = 0;

@@ -6,6 +6,7 @@ import io.kvasir.model.Safeguard;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Path;
+import io.kvasir.model.expression.Projection;
 import io.kvasir.model.expression.UpdateResult;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
@@ -25,6 +26,7 @@ import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.AttributeFinder;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.PathSelection;
 import io.kvasir.proto.StoredForm;
 import java.util.ArrayList;
 import java.util.List;
@@ -174,10 +176,11 @@ public final class WriteEvaluator {
         }
     }
 
-    /// The item before a write. Only the attributes that its expressions name are decoded, lazily.
+    /// The item before a write. Only the paths that its expressions name are decoded, lazily.
     private static final class Before {
         private final WriteCommand command;
         private final @Nullable StoredItem stored;
+        private @Nullable PathSelection selection;
         private @Nullable Item parsed;
 
         Before(WriteCommand command, @Nullable StoredItem stored) {
@@ -211,17 +214,22 @@ public final class WriteEvaluator {
             if (stored == null) {
                 return Item.EMPTY;
             }
-            Item item = parsed;
-            if (item == null) {
+            if (parsed == null) {
+                parsed = selection().decode(stored.attributes());
+            }
+            return parsed;
+        }
+
+        PathSelection selection() {
+            if (selection == null) {
                 List<Path> paths = new ArrayList<>();
                 command.condition().ifPresent(condition -> paths.addAll(condition.paths()));
                 if (command.change() instanceof Change.Update update) {
                     paths.addAll(update.update().paths());
                 }
-                item = AttributeFinder.select(stored.attributes(), Path.heads(paths));
-                parsed = item;
+                selection = PathSelection.of(paths);
             }
-            return item;
+            return selection;
         }
     }
 
@@ -272,9 +280,7 @@ public final class WriteEvaluator {
                 before.stored == null
                         ? bytes(result.item())
                         : StoredForm.changed(
-                                before.stored.attributes(),
-                                Path.heads(result.touched()),
-                                result.item());
+                                before.stored.attributes(), before.selection(), result);
         IndexValues.require(
                 Source.RESULT,
                 context.indexes(command.key()),
@@ -286,7 +292,11 @@ public final class WriteEvaluator {
                     case ALL_OLD -> before.attributes();
                     case ALL_NEW -> Optional.of(attributes);
                     case UPDATED_OLD -> parts(result.updatedOld(before.named()));
-                    case UPDATED_NEW -> parts(result.updatedNew());
+                    // A removal may have moved an undecoded list element to a touched path.
+                    case UPDATED_NEW ->
+                            parts(
+                                    Projection.of(result.touched())
+                                            .project(before.selection().decode(attributes)));
                 };
         StoredItem after = new StoredItem(version, size, attributes);
         return new Evaluation(

@@ -9,6 +9,9 @@ import com.google.protobuf.UnknownFieldSet;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.expression.Path;
+import io.kvasir.model.expression.PathStep;
+import io.kvasir.model.expression.UpdateResult;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
@@ -19,6 +22,7 @@ import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.Fingerprint;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.ItemComparison;
+import io.kvasir.proto.PathSelection;
 import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.internal.v1.Put;
 import io.kvasir.proto.internal.v1.WriteOperation;
@@ -31,7 +35,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -230,7 +233,13 @@ class ItemEncodingTest {
         var _ = outcome(() -> json(input));
         var _ = outcome(() -> AttributeFinder.number(bytes, Bytes.utf8("a1")));
         Item values = Item.of("a1", AttributeValue.of(1000));
-        Object changed = outcome(() -> StoredForm.changed(bytes, Set.of("a1", "a2"), values));
+        List<Path> paths = List.of(Path.of("a1"), Path.of("a2"));
+        Object changed =
+                outcome(() ->
+                        StoredForm.changed(
+                                bytes,
+                                PathSelection.of(paths),
+                                new UpdateResult(values, 0, paths)));
         if (expected instanceof Item item
                 && outcome(() -> ItemCodec.toBytes(item)) instanceof ByteString plain) {
             item.attributes()
@@ -240,12 +249,25 @@ class ItemEncodingTest {
                                         AttributeFinder.decode(
                                                 AttributeFinder.value(bytes, Bytes.utf8(name))))
                                 .isEqualTo(value);
-                        assertThat(AttributeFinder.select(bytes, Set.of(name)))
+                        assertThat(PathSelection.of(List.of(Path.of(name))).decode(bytes))
                                 .isEqualTo(Item.of(name, value));
+                        assertSplicesInside(bytes, name, item);
                     });
             assertThat(ItemComparison.areEqual(bytes, ItemCodec.fromWire(plain))).isTrue();
             assertThat(generated(ItemCodec.toWire((Bytes) changed)))
                     .hasToString(item.without("a2").with("a1", values.get("a1")).toString());
+        }
+    }
+
+    /// Writing back an unchanged part of an attribute must keep the item.
+    private static void assertSplicesInside(Bytes bytes, String name, Item expected) {
+        for (PathStep step : List.of(new PathStep.Attribute("m1"), new PathStep.Index(1))) {
+            List<Path> paths = List.of(new Path(List.of(new PathStep.Attribute(name), step)));
+            PathSelection selection = PathSelection.of(paths);
+            Bytes spliced =
+                    StoredForm.changed(
+                            bytes, selection, new UpdateResult(selection.decode(bytes), 0, paths));
+            assertThat(generated(ItemCodec.toWire(spliced))).isEqualTo(expected);
         }
     }
 
