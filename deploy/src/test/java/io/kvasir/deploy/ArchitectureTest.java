@@ -67,7 +67,7 @@ class ArchitectureTest {
         CERTIFICATES,
         PROTO(MODEL),
         RUNTIME(PROTO, MODEL),
-        ACCESS(RUNTIME, MODEL),
+        ACCESS(RUNTIME, PROTO, MODEL),
         REPLICATION(MODEL),
         ROUTING(PROTO, MODEL),
         CACHE(ROUTING, PROTO, MODEL),

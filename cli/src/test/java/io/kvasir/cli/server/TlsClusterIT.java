@@ -39,8 +39,13 @@ import io.kvasir.model.partition.Partition;
 import io.kvasir.node.app.NodeConfig;
 import io.kvasir.node.app.StorageNode;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.ControlPeersGrpc;
+import io.kvasir.proto.internal.v1.IdentifyRequest;
+import io.kvasir.proto.internal.v1.RouterSighting;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.router.app.Router;
 import io.kvasir.router.app.RouterConfig;
 import io.kvasir.runtime.lifecycle.Closing;
@@ -220,6 +225,56 @@ class TlsClusterIT {
 
         Query query = Query.of("Visits", "city", AttributeValue.of("Oslo")).index("by-city");
         assertThat(client.query(query.strong()).items()).hasSize(2);
+    }
+
+    @Test
+    void healthWarnsOfADifferingRouterThatThenAnnouncesItsStop() throws Exception {
+        Path users = Files.writeString(directory.resolve("odd.json"), "{\"users\":{\"a\":{}}}");
+        Settings settings =
+                settings(
+                        "odd",
+                        "router",
+                        "control-planes=" + control.grpcAddress(),
+                        "users=" + users,
+                        "strict-arns=true");
+        Instant now = Instant.now();
+        authority.issue(
+                "odd",
+                "router",
+                HOSTS,
+                now.minus(Duration.ofDays(300)),
+                now.plus(Duration.ofDays(1)));
+        ManagedChannel channel =
+                NettyChannelBuilder.forTarget(control.grpcAddress(), as("member")).build();
+        OPENED.add(channel::shutdownNow);
+
+        try (Router _ = Router.start(RouterConfig.from(settings).withPorts(0, 0, 0))) {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> {
+                        assertThat(client.admin().health().getProblemsList())
+                                .filteredOn(problem -> problem.getReason().contains("router odd"))
+                                .allMatch(problem ->
+                                        problem.getVerdict() == HealthReport.Verdict.HEALTHY)
+                                .extracting(HealthProblem::getCode)
+                                .containsOnly(
+                                        "users-differ", "settings-differ", "certificate-expiring");
+                        assertThat(expectedRouters(channel)).contains("odd");
+                    });
+        }
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(expectedRouters(channel)).containsOnly("router"));
+    }
+
+    private static List<String> expectedRouters(ManagedChannel controlPlane) {
+        return ControlPeersGrpc.newBlockingStub(controlPlane)
+                .identify(IdentifyRequest.getDefaultInstance())
+                .getSelfCheck()
+                .getRoutersList()
+                .stream()
+                .filter(RouterSighting::getExpected)
+                .map(RouterSighting::getId)
+                .toList();
     }
 
     private static void put(String id) {

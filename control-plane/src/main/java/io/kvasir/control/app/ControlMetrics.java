@@ -12,6 +12,7 @@ import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.Servers;
 import io.kvasir.control.state.ClusterState;
+import io.kvasir.control.verdict.Warning;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.replication.ReplicaStatus;
@@ -54,6 +55,14 @@ final class ControlMetrics {
                 "kvasir.cluster.health",
                 "0 healthy, 1 degraded, 2 unavailable; NaN on followers",
                 () -> health(cluster, reconciler, servers));
+        for (Warning each : Warning.values()) {
+            gauges.add(
+                    "kvasir.cluster.warnings",
+                    "Warnings of the health check; 0 on followers",
+                    () -> cluster.isLeading() ? count(servers, each) : 0,
+                    "code",
+                    each.code());
+        }
         gauges.add("kvasir.raft.commit.index", "Log index", () -> log.status().commitIndex());
         gauges.add("kvasir.raft.applied.index", "Log index", () -> log.status().appliedIndex());
         Gauge.builder("kvasir.raft.apply.lag", log, each -> lag(each.status()))
@@ -101,6 +110,12 @@ final class ControlMetrics {
             count += snapshot.health(node) == health ? 1 : 0;
         }
         return count;
+    }
+
+    private static long count(Servers servers, Warning warning) {
+        return servers.checkedProblems().stream()
+                .filter(each -> each.getCode().equals(warning.code()))
+                .count();
     }
 
     private static double health(LiveCluster cluster, Reconciler reconciler, Servers servers) {

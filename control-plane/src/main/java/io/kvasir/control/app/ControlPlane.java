@@ -18,6 +18,7 @@ import io.kvasir.control.service.Servers;
 import io.kvasir.control.service.TlsReports;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.tls.Role;
@@ -28,6 +29,7 @@ import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
+import io.kvasir.replication.ratis.StoredMembers;
 import io.kvasir.replication.ratis.transport.PeerTls;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.http.AdminServer;
@@ -95,7 +97,7 @@ public final class ControlPlane implements AutoCloseable {
         this.rpc = rpc;
         this.admin = admin;
         String raft = parts.peers().self().raftAddress();
-        parts.servers().own().listensOn(raft.replaceFirst(":\\d+$", ""), rpc.port(), admin.port());
+        parts.servers().own().listensOn(host(raft), rpc.port(), admin.port());
     }
 
     /// Starts the server. The ports are open on return; the Raft group forms once all members run,
@@ -118,6 +120,7 @@ public final class ControlPlane implements AutoCloseable {
                 new ReplicaId(
                         new NodeId(config.id()),
                         StorageIdentity.of(config.data(), new SecureRandom()));
+        requireOwnData(config, self);
         PrometheusMeterRegistry meters = Metrics.registry("control-plane", config.id());
         ServerTls tls =
                 closing.add(ServerTls.start(config.tls(), Role.MEMBER, config.host(), meters));
@@ -161,6 +164,16 @@ public final class ControlPlane implements AutoCloseable {
                 new LeaderGate(log, addresses, Timers.SYSTEM));
     }
 
+    private static void requireOwnData(ControlPlaneConfig config, ReplicaId self) {
+        Optional<NodeId> owner =
+                StoredMembers.otherOwner(raftDirectory(config), GroupId.CONTROL_PLANE, self);
+        if (owner.isPresent()) {
+            throw new InvalidArgumentException(
+                    "the data directory %s belongs to control plane %s, but the setting id is %s; restore the id, or use an empty directory"
+                            .formatted(config.data(), owner.get(), config.id()));
+        }
+    }
+
     private static void setAddresses(MemberAddresses addresses, List<Peer> peers) {
         Map<String, String> byId = new TreeMap<>();
         peers.forEach(peer -> byId.put(peer.id(), peer.grpcAddress()));
@@ -200,6 +213,7 @@ public final class ControlPlane implements AutoCloseable {
 
     private static ControlPlane serve(Parts parts, Closing closing) {
         ControlPlaneConfig config = parts.config();
+        addChecks(parts);
         ControlCore core =
                 new ControlCore(
                         new ControlCore.Server(
@@ -247,6 +261,21 @@ public final class ControlPlane implements AutoCloseable {
         return new ControlPlane(parts, closing, rpc, admin);
     }
 
+    private static void addChecks(Parts parts) {
+        InspectionService own = parts.servers().own();
+        own.addCheck(parts.tls()::check);
+        own.addCheck(parts.routers()::check);
+        SharedSettings.report(own, parts.config());
+        if (!parts.config().peers().isEmpty()) {
+            Peer self = parts.peers().self();
+            parts.tls().keepNames(List.of(host(self.grpcAddress()), host(self.raftAddress())));
+        }
+    }
+
+    private static String host(String address) {
+        return address.replaceFirst(":\\d+$", "");
+    }
+
     private static void bindMetrics(Parts parts, Reconciler reconciler) {
         new DiskSpace(parts.config().data()).bind(parts.meters());
         ControlMetrics.bind(
@@ -266,7 +295,7 @@ public final class ControlPlane implements AutoCloseable {
                 console,
                 () -> parts.replication().isStored(GroupId.CONTROL_PLANE),
                 parts.tls()::status,
-                parts.servers().own()::server,
+                parts.servers().own(),
                 parts.config().holdLevel(),
                 parts.peers());
     }
@@ -275,7 +304,7 @@ public final class ControlPlane implements AutoCloseable {
         for (Peer peer : parts.peers().voters()) {
             Optional<IdentifyResponse> self = Optional.ofNullable(roster.running().get(peer));
             parts.tlsReports().recordControlPlane(peer.id(), self.map(IdentifyResponse::getTls));
-            parts.servers().recordPeer(peer.id(), self.map(IdentifyResponse::getServer));
+            parts.servers().recordPeer(peer.id(), self);
         }
         setAddresses(parts.addresses(), parts.peers().voters());
         parts.servers().recordMembership(roster.problems());
@@ -285,7 +314,7 @@ public final class ControlPlane implements AutoCloseable {
         ControlPlaneConfig config = parts.config();
         Page.Source pages = console;
         if (config.users().isPresent()) {
-            pages =
+            ConsoleLogin login =
                     closing.add(
                             ConsoleLogin.open(
                                     console,
@@ -293,6 +322,8 @@ public final class ControlPlane implements AutoCloseable {
                                     config.auditFile(),
                                     Clock.systemUTC(),
                                     parts.meters()));
+            parts.servers().own().addCheck(login.users()::check);
+            pages = login;
         }
         return closing.add(
                 AdminServer.start(

@@ -17,10 +17,10 @@ import io.kvasir.proto.internal.v1.PullStateChunk;
 import io.kvasir.proto.internal.v1.PullStateRequest;
 import io.kvasir.proto.internal.v1.ShowConsoleRequest;
 import io.kvasir.proto.internal.v1.ShowConsoleResponse;
-import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.proto.v1.TlsStatus;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
+import io.kvasir.runtime.diagnostics.InspectionService;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -36,7 +36,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
     private final Console console;
     private final BooleanSupplier stored;
     private final Supplier<TlsStatus> tls;
-    private final Supplier<ServerInfo> server;
+    private final InspectionService own;
     private final boolean holdsLevel;
     private final PeerDirectory directory;
     private volatile List<Member> initialMembers = List.of();
@@ -50,12 +50,12 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
             Console console,
             BooleanSupplier stored,
             Supplier<TlsStatus> tls,
-            Supplier<ServerInfo> server,
+            InspectionService own,
             boolean holdsLevel,
             PeerDirectory directory) {
         this.directory = directory;
         this.holdsLevel = holdsLevel;
-        this.server = server;
+        this.own = own;
         this.self = self;
         this.log = log;
         this.stateMachine = stateMachine;
@@ -94,7 +94,8 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
                         .setStorageId(self.storage().value())
                         .setRunning(status.role() != ReplicaStatus.Role.STOPPED)
                         .setTls(tls.get())
-                        .setServer(server.get())
+                        .setServer(own.server())
+                        .setSelfCheck(own.selfCheck())
                         .setLevel(Level.OF_BUILD.value())
                         .setHoldsLevel(holdsLevel)
                         .setCluster(stateMachine.state().id().map(ClusterId::value).orElse(0L));

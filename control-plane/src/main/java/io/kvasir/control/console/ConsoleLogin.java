@@ -76,6 +76,10 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
         }
     }
 
+    public UsersFile users() {
+        return users;
+    }
+
     /// Serves nothing, because the caller is unknown.
     @Override
     public Optional<Page> get(String path, Map<String, List<String>> query) {

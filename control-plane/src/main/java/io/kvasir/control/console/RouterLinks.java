@@ -14,6 +14,8 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.kvasir.control.verdict.CheckedServer;
+import io.kvasir.control.verdict.RouterSightings;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -24,6 +26,7 @@ import io.kvasir.proto.internal.v1.GetLevelResponse;
 import io.kvasir.proto.internal.v1.RouterLinkGrpc;
 import io.kvasir.proto.internal.v1.RouterMessage;
 import io.kvasir.proto.internal.v1.RouterReport;
+import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ServerInfo;
 import java.net.InetSocketAddress;
@@ -43,11 +46,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The routers that are attached to this control plane, with their traffic.
 public final class RouterLinks
         implements RouterLinkGrpc.AsyncService, BindableService, AutoCloseable {
-    private static final long SILENT_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long SILENT_NANOS = RouterSightings.SILENCE_MAX.toNanos();
     private static final long FORGOTTEN_NANOS = Duration.ofMinutes(5).toNanos();
     private static final long CALL_SECONDS_MAX = 30;
     private static final int CALLS_MAX = 32;
@@ -57,6 +61,7 @@ public final class RouterLinks
 
     private final List<Link> links = new CopyOnWriteArrayList<>();
     private final TrafficHistory traffic = new TrafficHistory();
+    private final RouterSightings sightings = new RouterSightings();
     private final AtomicLong ids = new AtomicLong();
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final Supplier<Level> clusterLevel;
@@ -93,10 +98,10 @@ public final class RouterLinks
     @Override
     public StreamObserver<RouterMessage> attach(StreamObserver<ConsoleCall> stream) {
         Link link = new Link(stream, HOST.get());
-        ((ServerCallStreamObserver<ConsoleCall>) stream).setOnCancelHandler(link::onCompleted);
+        ((ServerCallStreamObserver<ConsoleCall>) stream).setOnCancelHandler(link::end);
         links.add(link);
         if (isClosed) {
-            link.onCompleted();
+            link.end();
         }
         return link;
     }
@@ -112,8 +117,16 @@ public final class RouterLinks
         reply.onCompleted();
     }
 
-    public List<ServerInfo> routers() {
-        return reports().stream().map(RouterReport::getServer).toList();
+    public List<CheckedServer> routers() {
+        return reporting()
+                .map(link ->
+                        new CheckedServer(link.shown().getServer(), link.report.getSelfCheck()))
+                .toList();
+    }
+
+    /// Adds the routers that this control plane has seen to its self-check.
+    public void check(SelfCheck.Builder check) {
+        check.addAllRouters(sightings.list(System.nanoTime()));
     }
 
     /// Returns the names of the live routers whose builds do not support a level.
@@ -138,14 +151,14 @@ public final class RouterLinks
 
     /// The latest report of each router, by name.
     List<RouterReport> reports() {
-        links.stream()
-                .filter(link -> link.silentNanos() > FORGOTTEN_NANOS)
-                .forEach(Link::onCompleted);
+        return reporting().map(Link::shown).toList();
+    }
+
+    private Stream<Link> reporting() {
+        links.stream().filter(link -> link.silentNanos() > FORGOTTEN_NANOS).forEach(Link::end);
         return links.stream()
                 .filter(link -> link.report.hasServer())
-                .map(Link::shown)
-                .sorted(Comparator.comparing(report -> report.getServer().getId()))
-                .toList();
+                .sorted(Comparator.comparing(link -> link.report.getServer().getId()));
     }
 
     TrafficHistory traffic() {
@@ -197,7 +210,7 @@ public final class RouterLinks
     @Override
     public void close() {
         isClosed = true;
-        links.forEach(Link::onCompleted);
+        links.forEach(Link::end);
     }
 
     private final class Link implements StreamObserver<RouterMessage> {
@@ -220,7 +233,7 @@ public final class RouterLinks
 
         /// A router that listens on all addresses is shown with the one that it connected from.
         RouterReport shown() {
-            RouterReport.Builder shown = report.toBuilder();
+            RouterReport.Builder shown = report.toBuilder().clearSelfCheck();
             ServerInfo.Builder server = shown.getServerBuilder();
             server.setAlive(silentNanos() < SILENT_NANOS)
                     .setGrpcAddress(WILDCARD.matcher(server.getGrpcAddress()).replaceFirst(host))
@@ -244,6 +257,7 @@ public final class RouterLinks
             if (message.hasReport()) {
                 report = message.getReport().toBuilder().clearTraffic().build();
                 reportedNanos = System.nanoTime();
+                sightings.record(shown().getServer(), report.hasSelfCheck(), reportedNanos);
                 traffic.add(id, message.getReport(), Instant.now());
             } else {
                 Optional.ofNullable(pending.get(message.getResult().getId()))
@@ -253,11 +267,19 @@ public final class RouterLinks
 
         @Override
         public void onError(Throwable cause) {
-            onCompleted();
+            end();
         }
 
+        /// The router stops cleanly.
         @Override
-        public synchronized void onCompleted() {
+        public void onCompleted() {
+            if (report.hasServer()) {
+                sightings.record(shown().getServer(), false, System.nanoTime());
+            }
+            end();
+        }
+
+        synchronized void end() {
             if (links.remove(this)) {
                 pending.values().forEach(result -> result.complete(unknown()));
                 stream.onCompleted();

@@ -4,7 +4,6 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.SlowRequest;
-import io.kvasir.proto.v1.ServerInfo;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,8 +46,8 @@ public final class LastHeartbeats {
                 .toList();
     }
 
-    synchronized ServerInfo server(NodeId node) {
+    synchronized HeartbeatRequest of(NodeId node) {
         Received last = byNode.get(node.value());
-        return last == null ? ServerInfo.getDefaultInstance() : last.request().getServer();
+        return last == null ? HeartbeatRequest.getDefaultInstance() : last.request();
     }
 }

@@ -8,15 +8,20 @@ import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.reconcile.LiveCluster;
+import io.kvasir.control.verdict.CheckedServer;
 import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.control.verdict.OrphanedData;
+import io.kvasir.control.verdict.ServerChecks;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.HeartbeatRequest;
+import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.internal.v1.InspectRequest;
 import io.kvasir.proto.internal.v1.InspectionGrpc;
+import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
 import io.kvasir.proto.v1.HealthProblem;
@@ -31,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The directory of the cluster's servers, as they last described themselves to the leader.
 public final class Servers {
@@ -43,8 +49,8 @@ public final class Servers {
     private final OrphanedData orphans = new OrphanedData();
     private final InspectionService own;
     private final ChannelCredentials credentials;
-    private final Map<String, ServerInfo> peers = new ConcurrentHashMap<>();
-    private volatile Supplier<List<ServerInfo>> routers = List::of;
+    private final Map<String, CheckedServer> peers = new ConcurrentHashMap<>();
+    private volatile Supplier<List<CheckedServer>> routers = List::of;
     private volatile List<HealthProblem> membership = List.of();
     private volatile Supplier<Collection<HealthProblem>> problems = List::of;
 
@@ -69,7 +75,7 @@ public final class Servers {
 
     /// Sets the source of the connected routers, and of the problems that they report.
     public void listRouters(
-            Supplier<List<ServerInfo>> connected, Supplier<Collection<HealthProblem>> reported) {
+            Supplier<List<CheckedServer>> connected, Supplier<Collection<HealthProblem>> reported) {
         routers = connected;
         problems = reported;
     }
@@ -80,8 +86,19 @@ public final class Servers {
         reported.addAll(membership);
         reported.addAll(problems.get());
         cluster.scrubs().problems(cluster.snapshot()).forEach(reported::add);
+        reported.addAll(checkedProblems());
         HealthReport report = ClusterHealth.of(cluster.snapshot(), limits, reported);
-        return report.toBuilder().addAllServers(members()).addAllServers(routers.get()).build();
+        return report.toBuilder().addAllServers(all().map(CheckedServer::server).toList()).build();
+    }
+
+    /// The problems that the self-checks of the running servers show.
+    public List<HealthProblem> checkedProblems() {
+        return ServerChecks.problems(
+                cluster.snapshot(), all().filter(each -> each.server().getAlive()).toList());
+    }
+
+    private Stream<CheckedServer> all() {
+        return Stream.concat(members().stream(), routers.get().stream());
     }
 
     public void recordMembership(List<HealthProblem> found) {
@@ -89,36 +106,46 @@ public final class Servers {
     }
 
     /// @param described empty if the control plane did not respond
-    public void recordPeer(String id, Optional<ServerInfo> described) {
+    public void recordPeer(String id, Optional<IdentifyResponse> described) {
+        ServerInfo server =
+                described.map(IdentifyResponse::getServer).orElseGet(() -> peer(id).server());
+        SelfCheck check = described.orElse(IdentifyResponse.getDefaultInstance()).getSelfCheck();
         peers.put(
-                id, described.orElse(peer(id)).toBuilder().setAlive(described.isPresent()).build());
+                id,
+                new CheckedServer(
+                        server.toBuilder().setAlive(described.isPresent()).build(), check));
     }
 
-    private ServerInfo peer(String id) {
+    private CheckedServer peer(String id) {
         return id.equals(own.server().getId())
-                ? own.server()
-                : peers.getOrDefault(id, ServerInfo.getDefaultInstance());
+                ? new CheckedServer(own.server(), own.selfCheck())
+                : peers.getOrDefault(
+                        id,
+                        new CheckedServer(
+                                ServerInfo.getDefaultInstance(), SelfCheck.getDefaultInstance()));
     }
 
-    private List<ServerInfo> members() {
+    private List<CheckedServer> members() {
         ClusterSnapshot snapshot = cluster.snapshot();
-        List<ServerInfo> servers = new ArrayList<>();
-        members.all()
-                .forEach((id, address) ->
-                        servers.add(
-                                peer(id).toBuilder()
-                                        .setRole("control-plane")
-                                        .setId(id)
-                                        .setGrpcAddress(address)
-                                        .build()));
+        List<CheckedServer> servers = new ArrayList<>();
+        for (var member : members.all().entrySet()) {
+            CheckedServer peer = peer(member.getKey());
+            ServerInfo.Builder server =
+                    peer.server().toBuilder()
+                            .setRole("control-plane")
+                            .setId(member.getKey())
+                            .setGrpcAddress(member.getValue());
+            servers.add(new CheckedServer(server.build(), peer.check()));
+        }
         for (Node node : snapshot.state().nodes().values()) {
-            servers.add(
-                    heartbeats.server(node.id()).toBuilder()
+            HeartbeatRequest last = heartbeats.of(node.id());
+            ServerInfo.Builder server =
+                    last.getServer().toBuilder()
                             .setRole("node")
                             .setId(node.id().value())
                             .setGrpcAddress(node.storageAddress())
-                            .setAlive(snapshot.health(node.id()) == NodeHealth.ALIVE)
-                            .build());
+                            .setAlive(snapshot.health(node.id()) == NodeHealth.ALIVE);
+            servers.add(new CheckedServer(server.build(), last.getSelfCheck()));
         }
         return servers;
     }
@@ -129,6 +156,7 @@ public final class Servers {
         }
         ServerInfo server =
                 members().stream()
+                        .map(CheckedServer::server)
                         .filter(each ->
                                 each.getRole().equals(request.getRole())
                                         && each.getId().equals(request.getId()))

@@ -11,9 +11,10 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.internal.v1.IdentifyRequest;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.tls.TlsMaterial;
-import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.proto.v1.TlsStatus;
 import io.kvasir.replication.Member;
+import io.kvasir.runtime.diagnostics.InspectionService;
+import io.kvasir.runtime.http.Metrics;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,8 @@ class PeersServiceTest {
                 null,
                 () -> stored,
                 TlsStatus::getDefaultInstance,
-                ServerInfo::getDefaultInstance,
+                new InspectionService(
+                        "control-plane", "cp1", Metrics.registry("control-plane", "cp1")),
                 false,
                 peers);
     }

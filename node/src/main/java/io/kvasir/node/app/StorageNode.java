@@ -201,7 +201,8 @@ public final class StorageNode implements AutoCloseable {
             self = new ReplicaId(config.id(), directory.storageId());
             registry = Metrics.registry("node", config.id().value());
             tls = parts.add(ServerTls.start(config.tls(), Role.MEMBER, config.bind(), registry));
-            inspection = new InspectionService("node", config.id().value(), registry);
+            tls.keepNames(List.of(config.host()));
+            inspection = inspection();
             raftMetrics = new RaftMetrics(registry);
             diskMonitor = new DiskMonitor(disk, config.data(), probes);
             RocksNodeStore rocks =
@@ -246,6 +247,14 @@ public final class StorageNode implements AutoCloseable {
                     ? failure
                     : new UncheckedIOException((IOException) e);
         }
+    }
+
+    private InspectionService inspection() {
+        InspectionService own = new InspectionService("node", config.id().value(), registry);
+        own.addCheck(tls::check);
+        return own.share("staleness-max", config.timing().stalenessMax())
+                .share("leader-leases", config.timing().leaderLeases())
+                .share("scrub-period", config.timing().scrubPeriod());
     }
 
     private void guardDisk(RocksNodeStore rocks) {
@@ -293,6 +302,7 @@ public final class StorageNode implements AutoCloseable {
                 assignments,
                 report -> {
                     report.setServer(inspection.server())
+                            .setSelfCheck(inspection.selfCheck())
                             .setTls(tls.status())
                             .setDiskBytes(disk.totalBytes())
                             .setDiskFreeBytes(disk.freeBytes())

@@ -16,6 +16,7 @@ import io.kvasir.router.auth.Authenticator;
 import io.kvasir.router.auth.CredentialsFile;
 import io.kvasir.router.cache.RouterCache;
 import io.kvasir.router.console.ConsoleLink;
+import io.kvasir.router.console.NodePings;
 import io.kvasir.router.console.RouterReports;
 import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.DynamoDbEndpoint;
@@ -177,7 +178,8 @@ public final class Router implements AutoCloseable {
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
         JobServices jobs = new JobServices(config, core, cache, registry, parts);
-        Optional<AccessControl> access = accessControl(config, core, jobs, registry, parts);
+        InspectionService own = new InspectionService("router", config.name(), registry);
+        Optional<AccessControl> access = accessControl(config, core, jobs, own, registry, parts);
         jobs.start(access, registry, parts);
         ExecutorService threads = routed.newVirtualThreads();
         parts.add(threads::shutdownNow);
@@ -199,18 +201,29 @@ public final class Router implements AutoCloseable {
                         new RoleAccess(access));
         threads.execute(shared.roles::refreshKeys);
         ConsoleLink console = parts.add(new ConsoleLink(config.security().users().isPresent()));
-        InspectionService own = new InspectionService("router", config.name(), registry);
+
         core.connect(tls.mode().dialsTls() ? HANDSHAKES_MAX : Duration.ZERO);
         RpcServer grpc = startGrpc(shared, own, console, parts);
         AdminServer http = parts.add(startAdmin(shared, registry));
         own.listensOn(config.host(), grpc.port(), http.port());
         HttpServer dynamodb = parts.add(startDynamoDb(shared));
+        addChecks(shared, own);
         console.start(
                 core.controlPlane()::voters,
-                new RouterReports(registry, own.server(), jobs::running, jobs::problems, slow));
+                new RouterReports(registry, own, jobs::running, jobs::problems, slow));
         var _ = core.cache().watch(map -> grpc.setServing(map.isComplete()));
         grpc.setServing(core.map().isComplete());
         return new Router(config, core, grpc, http, dynamodb, parts).logAddresses();
+    }
+
+    private static void addChecks(Shared shared, InspectionService own) {
+        own.addCheck(shared.tls::check);
+        own.addCheck(new NodePings(shared.core.execution().calls()::connections)::check);
+        SharedSettings.report(
+                own,
+                shared.config,
+                shared.jobs.features().regions().linked(),
+                unrestrictedKeys(shared.config).keySet());
     }
 
     private static AdminServer startAdmin(Shared shared, PrometheusMeterRegistry registry) {
@@ -292,6 +305,7 @@ public final class Router implements AutoCloseable {
             RouterConfig config,
             RoutingCore core,
             JobServices jobs,
+            InspectionService own,
             PrometheusMeterRegistry registry,
             Closing parts) {
         SecurityConfig security = config.security();
@@ -300,10 +314,11 @@ public final class Router implements AutoCloseable {
         }
         Clock clock = Clock.systemUTC();
         Account account = new Account(config.dynamodb().region(), config.dynamodb().account());
+        Optional<UsersFile> watched =
+                security.users().map(file -> parts.add(UsersFile.watch(file, registry, account)));
+        watched.ifPresent(users -> own.addCheck(users::check));
         Optional<Principals> principals =
-                security.users()
-                        .map(file -> parts.add(UsersFile.watch(file, registry, account)))
-                        .map(users -> new Principals(users::current, unrestrictedKeys(config)));
+                watched.map(users -> new Principals(users::current, unrestrictedKeys(config)));
         AuditLog audit =
                 parts.add(AuditLog.open(security.audit(), security.auditFile(), clock, registry));
         return Optional.of(

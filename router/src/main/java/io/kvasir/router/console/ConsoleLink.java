@@ -1,5 +1,6 @@
 package io.kvasir.router.console;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ServerMethodDefinition;
@@ -13,6 +14,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,9 +25,11 @@ import org.slf4j.LoggerFactory;
 public final class ConsoleLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleLink.class);
     private static final Duration PERIOD = Duration.ofSeconds(2);
+    private static final Duration DETACH_MAX = Duration.ofSeconds(2);
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     private final boolean hasUsers;
+    private final CountDownLatch closed = new CountDownLatch(1);
     private @Nullable Thread reporter;
 
     public ConsoleLink(boolean hasUsers) {
@@ -50,7 +55,7 @@ public final class ConsoleLink implements AutoCloseable {
     private void report(Supplier<List<Channel>> controlPlanes, Supplier<RouterReport> reports) {
         Map<Channel, Attachment> attachments = new HashMap<>();
         try {
-            while (true) {
+            do {
                 List<Channel> now = controlPlanes.get();
                 attachments.values().stream()
                         .filter(old -> !now.contains(old.channel))
@@ -59,23 +64,29 @@ public final class ConsoleLink implements AutoCloseable {
                 now.forEach(channel -> attachments.computeIfAbsent(channel, Attachment::new));
                 RouterMessage report = RouterMessage.newBuilder().setReport(reports.get()).build();
                 attachments.values().forEach(attachment -> attachment.send(report));
-                Thread.sleep(PERIOD);
+            } while (!closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS));
+            attachments.values().forEach(Attachment::detach);
+            for (Attachment attachment : attachments.values()) {
+                attachment.confirmed.await();
             }
         } catch (InterruptedException e) {
             LOG.debug("Reports to the console stopped");
         }
     }
 
-    /// The streams end with their channels.
+    /// Announces the stop to the control planes, which would otherwise report a crash.
     @Override
     public void close() {
+        closed.countDown();
         if (reporter != null) {
+            Uninterruptibles.joinUninterruptibly(reporter, DETACH_MAX);
             reporter.interrupt();
         }
     }
 
     private final class Attachment implements StreamObserver<ConsoleCall> {
         private final Channel channel;
+        private final CountDownLatch confirmed = new CountDownLatch(1);
         private @Nullable ClientCallStreamObserver<RouterMessage> stream;
         private volatile boolean hasEnded;
 
@@ -93,6 +104,13 @@ public final class ConsoleLink implements AutoCloseable {
                 return;
             }
             stream.onNext(message);
+        }
+
+        synchronized void detach() {
+            if (stream != null && !hasEnded) {
+                hasEnded = true;
+                stream.onCompleted();
+            }
         }
 
         synchronized void cancel() {
@@ -115,12 +133,13 @@ public final class ConsoleLink implements AutoCloseable {
 
         @Override
         public void onError(Throwable cause) {
-            hasEnded = true;
+            onCompleted();
         }
 
         @Override
         public void onCompleted() {
             hasEnded = true;
+            confirmed.countDown();
         }
     }
 }

@@ -6,8 +6,8 @@ import io.kvasir.proto.internal.v1.JobReport;
 import io.kvasir.proto.internal.v1.RouterReport;
 import io.kvasir.proto.internal.v1.Traffic;
 import io.kvasir.proto.v1.HealthProblem;
-import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.router.metrics.RouterMetrics;
+import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
@@ -34,6 +34,7 @@ public final class RouterReports implements Supplier<RouterReport> {
 
     private final MeterRegistry registry;
     private final RouterReport identity;
+    private final InspectionService own;
     private final Supplier<List<Job>> jobs;
     private final Supplier<List<HealthProblem>> problems;
     private final SlowRequests slow;
@@ -47,16 +48,17 @@ public final class RouterReports implements Supplier<RouterReport> {
 
     public RouterReports(
             MeterRegistry registry,
-            ServerInfo server,
+            InspectionService own,
             Supplier<List<Job>> jobs,
             Supplier<List<HealthProblem>> problems,
             SlowRequests slow) {
         this.slow = slow;
+        this.own = own;
         this.problems = problems;
         this.registry = registry;
         this.identity =
                 RouterReport.newBuilder()
-                        .setServer(server)
+                        .setServer(own.server())
                         .setBuildLevel(Level.OF_BUILD.value())
                         .build();
         this.jobs = jobs;
@@ -86,6 +88,7 @@ public final class RouterReports implements Supplier<RouterReport> {
         long nowNanos = System.nanoTime();
         RouterReport.Builder report =
                 identity.toBuilder()
+                        .setSelfCheck(own.selfCheck())
                         .addAllProblems(problems.get())
                         .addAllSlowRequests(slow.recent())
                         .setPeriodMs(TimeUnit.NANOSECONDS.toMillis(nowNanos - previousNanos));

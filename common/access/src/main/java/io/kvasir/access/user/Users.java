@@ -46,8 +46,10 @@ public final class Users {
 
     private final Roles roles;
     private final Sessions sessions;
+    private final String digest;
 
-    private Users(Roles roles) {
+    private Users(Roles roles, String digest) {
+        this.digest = digest;
         this.roles = roles;
         this.sessions = new Sessions(roles, id -> byKey(id).map(User::name));
     }
@@ -61,7 +63,7 @@ public final class Users {
             throw new InvalidArgumentException(
                     "expected an object with 'users', whose only members are among " + MEMBERS);
         }
-        Users users = new Users(new Roles(root));
+        Users users = new Users(new Roles(root), UsersDigest.of(root));
         StrictJson.members(root.path("users"), "users")
                 .forEach((name, node) -> {
                     User user = StrictJson.within("user " + name, () -> users.readUser(name, node));
@@ -119,6 +121,11 @@ public final class Users {
 
     public List<User> all() {
         return List.copyOf(byName.values());
+    }
+
+    /// Returns a digest of everything except the secrets.
+    public String digest() {
+        return digest;
     }
 
     public Roles roles() {

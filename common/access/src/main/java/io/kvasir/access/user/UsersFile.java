@@ -2,6 +2,7 @@ package io.kvasir.access.user;
 
 import io.kvasir.access.policy.Account;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.runtime.settings.SettingsException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -88,6 +89,14 @@ public final class UsersFile implements AutoCloseable {
     /// Returns the same instance until the file changes.
     public Users current() {
         return current;
+    }
+
+    /// Adds the users in force to a server's self-check.
+    public void check(SelfCheck.Builder check) {
+        check.setUsers(current.digest());
+        if (!problem.isEmpty()) {
+            check.addRejectedFiles("users");
+        }
     }
 
     /// Reads the file now, instead of at the next interval.

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -53,7 +54,9 @@ public final class TlsMaterial implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile X509ExtendedTrustManager trust;
     private Content loaded;
-    private String loggedFailure = "";
+    private volatile String loggedFailure = "";
+    private BiFunction<X509Certificate, X509Certificate, Optional<String>> renewalCheck =
+            (current, next) -> Optional.empty();
     private List<String> loggedWarnings = List.of();
 
     private TlsMaterial(TlsFiles files, Optional<Role> role) {
@@ -118,6 +121,13 @@ public final class TlsMaterial implements AutoCloseable {
         logWarnings();
     }
 
+    /// @param check given the current and a reloaded certificate, returns a reason to reject the
+    ///   latter
+    public synchronized void checkRenewals(
+            BiFunction<X509Certificate, X509Certificate, Optional<String>> check) {
+        renewalCheck = check;
+    }
+
     private void logWarnings() {
         List<String> current = warnings(Instant.now());
         current.stream().filter(each -> !loggedWarnings.contains(each)).forEach(LOG::warn);
@@ -149,6 +159,13 @@ public final class TlsMaterial implements AutoCloseable {
                     content.key().orElseThrow().privateKey(chain.getFirst().getPublicKey());
             requireValidNow(certificate, chain.getFirst());
             role.ifPresent(own -> requireAccepted(certificate, own, authorities));
+            Optional<String> objection =
+                    key.chain().stream()
+                            .findFirst()
+                            .flatMap(current -> renewalCheck.apply(current, chain.getFirst()));
+            if (objection.isPresent()) {
+                throw certificate.invalid(objection.get());
+            }
             key.set(secret, chain);
         }
         trust = authorities;
@@ -249,6 +266,16 @@ public final class TlsMaterial implements AutoCloseable {
 
     private static Instant expiry(X509Certificate certificate) {
         return certificate.getNotAfter().toInstant();
+    }
+
+    /// The certificate in use, followed by its issuers; empty without a certificate.
+    public List<X509Certificate> chain() {
+        return key.chain();
+    }
+
+    /// Whether the last reload rejected the files.
+    public boolean isStale() {
+        return !loggedFailure.isEmpty();
     }
 
     public long reloadFailures() {

@@ -3,8 +3,8 @@ package io.kvasir.replication.ratis;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.Member;
 import io.kvasir.replication.ratis.storage.GroupFiles;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,46 +62,20 @@ public record OwnAddress(String address, String bind, int port) {
         if (Files.exists(directory)) {
             GroupFiles files = new GroupFiles(directory);
             for (GroupId group : files.stored()) {
-                configured(files.log(group), self)
-                        .or(() -> formedWith(files, group, self))
+                addressIn(StoredMembers.committed(files, group), self)
+                        .or(() -> addressIn(StoredMembers.initial(files, group), self))
                         .ifPresent(address -> known.put(group, address));
             }
         }
         return known;
     }
 
-    /// The address in the last committed configuration that Ratis saved. Empty if there is no
-    /// readable one, or if it has no other member.
-    private static Optional<String> configured(Path log, ReplicaId self) {
-        Path file = log.resolve("current").resolve("raft-meta.conf");
-        try {
-            List<RaftPeerProto> peers =
-                    Files.exists(file)
-                            ? LogEntryProto.parseFrom(Files.readAllBytes(file))
-                                    .getConfigurationEntry()
-                                    .getPeersList()
-                            : List.of();
-            return peers.size() < 2
-                    ? Optional.empty()
-                    : peers.stream()
-                            .filter(peer -> peer.getId().toStringUtf8().equals(self.toString()))
-                            .map(RaftPeerProto::getAddress)
-                            .findFirst();
-        } catch (IOException e) {
-            LOG.debug("{} cannot be read", file, e);
-            return Optional.empty();
-        }
-    }
-
-    private static Optional<String> formedWith(GroupFiles files, GroupId group, ReplicaId self) {
-        return files.read(group)
-                .map(GroupFiles.Entry::formedWith)
-                .filter(members -> members.size() > 1)
-                .flatMap(members ->
-                        members.stream()
-                                .filter(member -> member.replica().equals(self))
-                                .findFirst())
-                .map(member -> member.raftAddress());
+    /// Empty if there is no other member.
+    private static Optional<String> addressIn(List<Member> members, ReplicaId self) {
+        return members.stream()
+                .filter(member -> members.size() > 1 && member.replica().equals(self))
+                .map(Member::raftAddress)
+                .findFirst();
     }
 
     /// Whether a recorded address still reaches this server. That is decidable if its host is this

@@ -76,6 +76,20 @@ class OwnAddressTest {
         assertThat(forwarded.isReachedAt("no-such-host.invalid:17601")).isTrue();
     }
 
+    @Test
+    void findsTheOwnerOfTheStorageAmongCommittedOrInitialMembers() throws IOException {
+        ReplicaId renamed = new ReplicaId(OTHER.node(), SELF.storage());
+        configure(1, "a:1");
+        new GroupFiles(directory)
+                .write(new GroupId(2), new Entry(List.of(new Member(SELF, "a:1")), 0, Phase.WHOLE));
+
+        for (GroupId group : List.of(new GroupId(1), new GroupId(2))) {
+            assertThat(StoredMembers.otherOwner(directory, group, renamed)).contains(SELF.node());
+            assertThat(StoredMembers.otherOwner(directory, group, SELF)).isEmpty();
+        }
+        assertThat(StoredMembers.otherOwner(directory, new GroupId(3), renamed)).isEmpty();
+    }
+
     private void configure(long group, String address) throws IOException {
         Path log = new GroupFiles(directory).log(new GroupId(group)).resolve("current");
         Files.createDirectories(log);

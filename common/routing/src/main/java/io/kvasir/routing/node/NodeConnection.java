@@ -103,6 +103,14 @@ public final class NodeConnection {
         return send(request, false, () -> own.send(method, request, deadline));
     }
 
+    /// Like `send`, for a check of the connection, which is never limited and does not affect the
+    /// choice of replicas.
+    public <Q, R> CompletableFuture<CallResult<R>> probe(
+            MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
+        connectSoon();
+        return UnaryCall.send(channel, method, request, deadline);
+    }
+
     /// Like `send`, for a long poll, which does not count toward the node's load or latency.
     public <Q, R> CompletableFuture<CallResult<R>> await(
             MethodDescriptor<Q, R> method, Q request, Deadline deadline) {

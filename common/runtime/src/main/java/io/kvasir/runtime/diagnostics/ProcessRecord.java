@@ -29,13 +29,14 @@ public final class ProcessRecord {
         for (Settings.Described each : settings.described()) {
             id = each.key().equals("id") ? each.value() : id;
             text.append(
-                    "%s: %s  # %s%n"
-                            .formatted(
-                                    each.key(),
-                                    URL_SECRETS.matcher(each.value()).replaceAll("<redacted>"),
-                                    each.source()));
+                    "%s: %s  # %s%n".formatted(each.key(), redacted(each.value()), each.source()));
         }
         SETTINGS.put(role + "/" + id, text.toString());
+    }
+
+    /// Returns the value of a setting without the parts that may be secret.
+    public static String redacted(String value) {
+        return URL_SECRETS.matcher(value).replaceAll("<redacted>");
     }
 
     /// @param event without secrets or user data, ending in a line break

@@ -2,6 +2,7 @@ package io.kvasir.runtime.tls;
 
 import io.grpc.ChannelCredentials;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
@@ -20,6 +21,7 @@ import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,6 +46,12 @@ public final class ServerTls implements AutoCloseable {
 
     /// A resumed session skips certificate checks. This is the minimum, since 0 means no limit.
     private static final long MUTUAL_SESSION_SECONDS = 1;
+
+    /// A certificate is near its expiry within this time, and within a part of its lifetime.
+    private static final Duration NEAR_EXPIRY = Duration.ofDays(14);
+
+    /// Issuers of short-lived certificates commonly renew them when a third is left.
+    private static final int NEAR_EXPIRY_LIFETIME_PART = 4;
 
     private final TlsConfig config;
     private final Role role;
@@ -83,8 +91,25 @@ public final class ServerTls implements AutoCloseable {
             TlsConfig config, Role role, String host, MeterRegistry registry) {
         ServerTls tls = new ServerTls(config, role, registry);
         tls.bindMetrics();
+        tls.keepNames(List.of(host));
         warning(config, role, host).ifPresent(LOG::warn);
         return tls;
+    }
+
+    /// Rejects reloaded certificates that no longer name this server.
+    ///
+    /// @param hosts those that callers connect to, instead of the address that the server binds
+    public void keepNames(List<String> hosts) {
+        // The names of a certificate that serves no port are never checked.
+        boolean servesOwn =
+                role == Role.MEMBER
+                        || config.httpMode() != TlsMode.OFF
+                        || (config.clientMode() != TlsMode.OFF && forClients.isEmpty());
+        Stream.concat(own.filter(_ -> servesOwn).stream(), forClients.stream())
+                .forEach(material ->
+                        material.checkRenewals((current, next) ->
+                                CertificateNames.of(current)
+                                        .objectionTo(CertificateNames.of(next), hosts)));
     }
 
     static Optional<String> warning(TlsConfig config, Role role, String host) {
@@ -166,6 +191,58 @@ public final class ServerTls implements AutoCloseable {
     /// The mode of connections between servers.
     public TlsMode mode() {
         return config.mode();
+    }
+
+    /// Adds the modes and the state of the certificates to a server's self-check.
+    public void check(SelfCheck.Builder check) {
+        check(check, Instant.now());
+    }
+
+    void check(SelfCheck.Builder check, Instant now) {
+        check.putSettings("tls", mode().text())
+                .putSettings("client-tls", config.clientMode().text());
+        own.ifPresent(material -> {
+            checkFiles(check, "tls-certificate", material, now);
+            check.setExpired(
+                    mode().dialsTls()
+                            && material.certificateExpiry().filter(now::isAfter).isPresent());
+            if (config.files().authority().isPresent()) {
+                checkExpiry(
+                        check,
+                        "tls-authority",
+                        List.of(material.trustManager().getAcceptedIssuers()),
+                        now);
+            }
+        });
+        forClients.ifPresent(
+                material -> checkFiles(check, "client-tls-certificate", material, now));
+    }
+
+    private static void checkFiles(
+            SelfCheck.Builder check, String setting, TlsMaterial material, Instant now) {
+        checkExpiry(check, setting, material.chain(), now);
+        if (material.isStale()) {
+            check.addRejectedFiles(setting);
+        }
+    }
+
+    private static void checkExpiry(
+            SelfCheck.Builder check,
+            String setting,
+            List<X509Certificate> certificates,
+            Instant now) {
+        certificates.stream()
+                .filter(each -> isNearExpiry(each, now))
+                .mapToLong(each -> each.getNotAfter().toInstant().toEpochMilli())
+                .min()
+                .ifPresent(expiry -> check.putExpiring(setting, expiry));
+    }
+
+    private static boolean isNearExpiry(X509Certificate certificate, Instant now) {
+        Instant expiry = certificate.getNotAfter().toInstant();
+        Duration lifetime = Duration.between(certificate.getNotBefore().toInstant(), expiry);
+        return now.plus(NEAR_EXPIRY).isAfter(expiry)
+                && now.plus(lifetime.dividedBy(NEAR_EXPIRY_LIFETIME_PART)).isAfter(expiry);
     }
 
     /// The status of a member's internal ports.

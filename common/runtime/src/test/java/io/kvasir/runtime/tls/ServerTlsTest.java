@@ -14,6 +14,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
+import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
@@ -33,6 +34,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -233,6 +235,53 @@ class ServerTlsTest {
         assertThatThrownBy(() -> TlsConfig.forRouter(settings))
                 .isInstanceOf(SettingsException.class)
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MEMBER, 127.0.0.1, 127.0.0.1 a.test, 127.0.0.13 a.test, false",
+        "MEMBER, 127.0.0.1, 127.0.0.1 a.test, 127.0.0.1, true",
+        "MEMBER, [::1], ::1 a.test, a.test, false",
+        "MEMBER, A.x.test, a.x.test, *.x.test, true",
+        "MEMBER, a.b.x.test, *.b.x.test, *.x.test, false",
+        "MEMBER, 0.0.0.0, a.test b.test, b.test, true",
+        "MEMBER, 0.0.0.0, a.test, b.test, false",
+        "ROUTER, a.test, a.test, b.test, true"
+    })
+    void reloadsOnlyACertificateThatStillNamesTheServer(
+            Role role, String host, String before, String after, boolean accepted) {
+        authority.issue("own", "member", List.of(before.split(" ")));
+        start(role, "tls", "require");
+        tls.keepNames(List.of(host));
+        TlsMaterial material = tls.material().orElseThrow();
+        var first = material.chain();
+
+        authority.issue("own", "member", List.of(after.split(" ")));
+        material.reload();
+
+        assertThat(material.chain().equals(first)).isEqualTo(!accepted);
+        assertThat(checkIn(0).getRejectedFilesList()).hasSize(accepted ? 0 : 1);
+    }
+
+    @Test
+    void reportsCertificatesNearAndPastTheirExpiry() {
+        start(Role.MEMBER, "tls", "require");
+        assertThat(checkIn(350).getExpiringMap()).isEmpty();
+        assertThat(checkIn(352).getExpiringMap()).containsOnlyKeys("tls-certificate");
+        assertThat(checkIn(352).getExpired()).isFalse();
+        assertThat(checkIn(366).getExpired()).isTrue();
+        assertThat(checkIn(3640).getExpiringMap()).containsKey("tls-authority");
+
+        authority.issue("own", "member", List.of(HOST), Duration.ofDays(9));
+        tls.material().orElseThrow().reload();
+        assertThat(checkIn(6).getExpiringMap()).isEmpty();
+        assertThat(checkIn(8).getExpiringMap()).containsOnlyKeys("tls-certificate");
+    }
+
+    private SelfCheck checkIn(int days) {
+        SelfCheck.Builder check = SelfCheck.newBuilder();
+        tls.check(check, Instant.now().plus(Duration.ofDays(days)));
+        return check.build();
     }
 
     private TlsConfig config(String setting, String mode) {

@@ -34,6 +34,7 @@ import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.execute.call.LockSettler.Settlement;
+import io.kvasir.routing.map.ClusterMap;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.node.NodeConnection;
 import io.kvasir.routing.node.ReplicaSelector;
@@ -99,6 +100,14 @@ public final class PartitionCalls {
 
     public MapCache cache() {
         return cache;
+    }
+
+    /// The connections to all nodes of the map.
+    public List<NodeConnection> connections() {
+        ClusterMap map = cache.map();
+        return map.nodes().stream()
+                .flatMap(node -> nodes.connection(map, node.id()).stream())
+                .toList();
     }
 
     public PartitionRef ref(Partition partition) {

@@ -1,0 +1,46 @@
+package io.kvasir.access.user;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import java.util.Map;
+
+/// The digest by which servers compare their users. Secrets are left out, so that it cannot confirm
+/// a guess. So are the order of members, and the way in which a machine fetches an issuer's keys.
+final class UsersDigest {
+    private UsersDigest() {}
+
+    /// @param file the root of a users file
+    static String of(JsonNode file) {
+        ObjectNode open = file.deepCopy();
+        open.retain("users", "roles", "issuers", "console");
+        open.path("users").forEach(user -> user.path("keys").forEach(key -> retain(key, "id")));
+        open.path("issuers").forEach(issuer -> retain(issuer, "url"));
+        retain(open.path("console"), "issuer", "clientId", "scope");
+        open.put("sessionKeys", file.path("sessionKeys").size());
+        Hasher hasher = Hashing.sha256().newHasher();
+        add(hasher, open);
+        return hasher.hash().toString();
+    }
+
+    private static void retain(JsonNode node, String... members) {
+        if (node instanceof ObjectNode object) {
+            object.retain(members);
+        }
+    }
+
+    private static void add(Hasher hasher, JsonNode node) {
+        hasher.putBoolean(node.isObject()).putInt(node.size());
+        if (node.isObject()) {
+            node.propertyStream()
+                    .sorted(Map.Entry.comparingByKey())
+                    .forEach(member ->
+                            add(hasher.putUnencodedChars(member.getKey()), member.getValue()));
+        } else if (node.isArray()) {
+            node.forEach(element -> add(hasher, element));
+        } else {
+            hasher.putUnencodedChars(node.toString());
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.kvasir.control.verdict;
+
+import io.kvasir.proto.HealthReports;
+import io.kvasir.proto.internal.v1.RouterSighting;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.ServerInfo;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// A control plane's last contact with each router. The leader combines the sightings of all
+/// control planes, so one that has restarted or was cut off neither hides a crash nor invents one.
+public final class RouterSightings {
+    /// A router that has not reported for this long counts as down.
+    public static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+    /// A killed pod never returns.
+    static final Duration RETENTION = Duration.ofHours(1);
+
+    static final int ROUTERS_MAX = 1_000;
+
+    private record Key(String id, String address) {}
+
+    private record Contact(long atNanos, boolean expected) {}
+
+    /// Oldest first.
+    private final SequencedMap<Key, Contact> contacts = new LinkedHashMap<>();
+
+    /// @param expected whether silence from now on means that the router is down
+    public synchronized void record(ServerInfo router, boolean expected, long nowNanos) {
+        Key key = new Key(router.getId(), router.getGrpcAddress());
+        if (!contacts.containsKey(key)) {
+            // It may have restarted at another address. A namesake that still runs reports again.
+            contacts.entrySet().stream()
+                    .filter(each -> each.getKey().id.equals(key.id) && each.getValue().expected)
+                    .map(Map.Entry::getKey)
+                    .findFirst()
+                    .ifPresent(former -> contacts.putLast(former, new Contact(nowNanos, false)));
+        }
+        contacts.putLast(key, new Contact(nowNanos, expected));
+        if (contacts.size() > ROUTERS_MAX) {
+            contacts.pollFirstEntry();
+        }
+    }
+
+    public synchronized List<RouterSighting> list(long nowNanos) {
+        contacts.values().removeIf(each -> nowNanos - each.atNanos > RETENTION.toNanos());
+        return contacts.entrySet().stream()
+                .map(each ->
+                        RouterSighting.newBuilder()
+                                .setId(each.getKey().id)
+                                .setAddress(each.getKey().address)
+                                .setAgeMs(
+                                        Duration.ofNanos(nowNanos - each.getValue().atNanos)
+                                                .toMillis())
+                                .setExpected(each.getValue().expected)
+                                .build())
+                .toList();
+    }
+
+    /// @param sightings those of all control planes
+    static Optional<HealthProblem> problem(Stream<RouterSighting> sightings) {
+        Map<String, RouterSighting> latest =
+                sightings.collect(
+                        Collectors.toMap(
+                                each -> CheckedServer.routerName(each.getId(), each.getAddress()),
+                                each -> each,
+                                (one, other) -> rank(one) <= rank(other) ? one : other,
+                                TreeMap::new));
+        latest.values()
+                .removeIf(each -> !each.getExpected() || each.getAgeMs() < SILENCE_MAX.toMillis());
+        return latest.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        Warning.ROUTER_DOWN.problem(
+                                HealthReports.named("router", latest.keySet())
+                                        + " crashed, or cut off from the control planes"));
+    }
+
+    /// The ages were taken at slightly different times, so a stop outranks a report of about its
+    /// age.
+    private static long rank(RouterSighting sighting) {
+        return sighting.getAgeMs() + (sighting.getExpected() ? SILENCE_MAX.toMillis() : 0);
+    }
+}

@@ -1,0 +1,192 @@
+package io.kvasir.control.verdict;
+
+import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.proto.HealthReports;
+import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.proto.v1.HealthProblem;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// The problems that the servers' self-checks show, alone or in comparison. Pure.
+public final class ServerChecks {
+    /// Routers need a few reports to notice that a node is back.
+    private static final Duration NODE_UPTIME_MIN = Duration.ofSeconds(10);
+
+    private static final int VARIANTS_NAMED_MAX = 4;
+
+    private final List<CheckedServer> servers;
+    private final List<HealthProblem> problems = new ArrayList<>();
+
+    private ServerChecks(List<CheckedServer> servers) {
+        this.servers = servers;
+    }
+
+    public static List<HealthProblem> problems(
+            ClusterSnapshot snapshot, List<CheckedServer> servers) {
+        ServerChecks checks = new ServerChecks(servers);
+        checks.checkReachability(snapshot);
+        RouterSightings.problem(
+                        servers.stream().flatMap(each -> each.check().getRoutersList().stream()))
+                .ifPresent(checks.problems::add);
+        checks.checkFiles();
+        checks.compare(
+                Warning.USERS_DIFFER,
+                "the users and roles differ",
+                servers.stream().filter(each -> !each.check().getUsers().isEmpty()).toList(),
+                SelfCheck::getUsers);
+        checks.compareSettings(snapshot.zones().isStretched());
+        return checks.problems;
+    }
+
+    private void checkReachability(ClusterSnapshot snapshot) {
+        Map<String, List<CheckedServer>> byNode = index(SelfCheck::getUnreachableNodesList);
+        List<NodeId> nodes =
+                snapshot.state().nodes().keySet().stream()
+                        .filter(node ->
+                                byNode.containsKey(node.value()) && isServing(snapshot, node))
+                        .toList();
+        if (nodes.isEmpty()) {
+            return;
+        }
+        List<CheckedServer> routers = servers.stream().filter(CheckedServer::isRouter).toList();
+        List<CheckedServer> affected =
+                routers.stream()
+                        .filter(router -> nodes.stream().anyMatch(node -> misses(router, node)))
+                        .toList();
+        List<NodeId> cutOff =
+                nodes.stream()
+                        .filter(node -> routers.stream().allMatch(router -> misses(router, node)))
+                        .toList();
+        boolean losesLeader =
+                snapshot.state().partitions().keySet().stream()
+                        .flatMap(partition -> snapshot.group(partition).stream())
+                        .anyMatch(group -> cutOff.contains(group.leader()));
+        String reason =
+                CheckedServer.named(affected)
+                        + " cannot reach "
+                        + HealthReports.named("running node", nodes);
+        String next =
+                "see the cause in the router's log, and check the node's host, its certificate, and the firewall of its storage-port";
+        problems.add(
+                losesLeader
+                        ? HealthReports.unavailable("node-unreachable", reason, next)
+                        : HealthReports.degraded("node-unreachable", reason, next));
+    }
+
+    private static boolean misses(CheckedServer router, NodeId node) {
+        return router.check().getUnreachableNodesList().contains(node.value());
+    }
+
+    private static boolean isServing(ClusterSnapshot snapshot, NodeId node) {
+        return snapshot.health(node) == NodeHealth.ALIVE
+                && snapshot.state().replicasOn(node) > 0
+                && snapshot.observed()
+                        .report(node)
+                        .flatMap(NodeReport::delays)
+                        .filter(delays -> delays.uptime().compareTo(NODE_UPTIME_MIN) < 0)
+                        .isEmpty();
+    }
+
+    private void checkFiles() {
+        List<CheckedServer> expired =
+                servers.stream().filter(each -> each.check().getExpired()).toList();
+        if (!expired.isEmpty()) {
+            problems.add(
+                    HealthReports.degraded(
+                            "certificate-expired",
+                            CheckedServer.named(expired)
+                                    + " with an expired certificate, so new connections fail",
+                            "renew the certificate, and restart no server until then"));
+        }
+        index(check -> check.getExpiringMap().keySet()).forEach(this::addExpiring);
+        index(SelfCheck::getRejectedFilesList)
+                .forEach((setting, affected) ->
+                        problems.add(
+                                Warning.FILE_REJECTED.problem(
+                                        "%s could not reload %s, and the previous version stays in use"
+                                                .formatted(
+                                                        CheckedServer.named(affected), setting))));
+    }
+
+    private void addExpiring(String setting, List<CheckedServer> affected) {
+        long firstMs =
+                affected.stream()
+                        .mapToLong(each -> each.check().getExpiringOrThrow(setting))
+                        .min()
+                        .orElseThrow();
+        problems.add(
+                Warning.CERTIFICATE_EXPIRING.problem(
+                        "%s of %s is valid only until %s"
+                                .formatted(
+                                        setting,
+                                        CheckedServer.named(affected),
+                                        Instant.ofEpochMilli(firstMs))));
+    }
+
+    /// Servers that do not report a setting, such as older ones, agree with all others.
+    private void compareSettings(boolean isStretched) {
+        for (var setting : index(check -> check.getSettingsMap().keySet()).entrySet()) {
+            String key = setting.getKey();
+            if (isStretched && key.equals("dynamodb-region")) {
+                continue;
+            }
+            for (List<CheckedServer> peers : groups(setting.getValue(), CheckedServer::role)) {
+                compare(
+                        Warning.SETTINGS_DIFFER,
+                        "the setting " + key + " differs",
+                        peers,
+                        check -> check.getSettingsOrThrow(key));
+            }
+        }
+    }
+
+    private void compare(
+            Warning warning,
+            String finding,
+            List<CheckedServer> peers,
+            Function<SelfCheck, String> value) {
+        Collection<List<CheckedServer>> variants = groups(peers, each -> value.apply(each.check()));
+        if (variants.size() > 1) {
+            problems.add(
+                    warning.problem(
+                            variants.stream()
+                                    .limit(VARIANTS_NAMED_MAX)
+                                    .map(CheckedServer::named)
+                                    .collect(
+                                            Collectors.joining(
+                                                    " versus ",
+                                                    finding + ": ",
+                                                    variants.size() > VARIANTS_NAMED_MAX
+                                                            ? " versus others"
+                                                            : ""))));
+        }
+    }
+
+    private static Collection<List<CheckedServer>> groups(
+            List<CheckedServer> peers, Function<CheckedServer, String> key) {
+        return peers.stream()
+                .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    /// The servers that report each key.
+    private Map<String, List<CheckedServer>> index(Function<SelfCheck, Collection<String>> keys) {
+        Map<String, List<CheckedServer>> index = new TreeMap<>();
+        for (CheckedServer server : servers) {
+            keys.apply(server.check())
+                    .forEach(key -> index.computeIfAbsent(key, _ -> new ArrayList<>()).add(server));
+        }
+        return index;
+    }
+}

@@ -1,0 +1,34 @@
+package io.kvasir.control.verdict;
+
+import io.kvasir.proto.HealthReports;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
+import java.util.Locale;
+
+/// The findings that leave the verdict alone, because rolling changes cause them while scripts wait
+/// for a healthy cluster.
+public enum Warning {
+    ROUTER_DOWN("start it; if it is gone for good, this warning ends after an hour"),
+    USERS_DIFFER(
+            "give every router and control plane the same users file; until then, a removed key may still work"),
+    SETTINGS_DIFFER("give them the same value, and restart them one at a time"),
+    CERTIFICATE_EXPIRING(
+            "replace the file with a renewed one; servers reload it without a restart"),
+    FILE_REJECTED("correct the file that the server's log names, before the server restarts");
+
+    private final String nextStep;
+
+    Warning(String nextStep) {
+        this.nextStep = nextStep;
+    }
+
+    public String code() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    HealthProblem problem(String reason) {
+        return HealthReports.degraded(code(), "warning: " + reason, nextStep).toBuilder()
+                .setVerdict(HealthReport.Verdict.HEALTHY)
+                .build();
+    }
+}

@@ -1,0 +1,33 @@
+package io.kvasir.router.app;
+
+import com.google.common.hash.Hashing;
+import io.kvasir.runtime.diagnostics.InspectionService;
+import io.kvasir.runtime.diagnostics.ProcessRecord;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The settings that should be equal on all routers, because clients would notice a difference.
+final class SharedSettings {
+    private SharedSettings() {}
+
+    /// @param regions the names in the file `regions`
+    /// @param keyIds those in the file `dynamodb-credentials`
+    static void report(
+            InspectionService own, RouterConfig config, Set<String> regions, Set<String> keyIds) {
+        DynamoDbConfig dynamodb = config.dynamodb();
+        own.share(
+                        "archives",
+                        config.jobs().archives().stream().map(ProcessRecord::redacted).toList())
+                .share("audit", config.security().audit())
+                .share("dynamodb-account", dynamodb.account())
+                .share(
+                        "dynamodb-credentials",
+                        Hashing.sha256().hashUnencodedChars(new TreeSet<>(keyIds).toString()))
+                .share("dynamodb-region", dynamodb.region())
+                .share("encrypted-volumes", config.security().encryptedVolumes())
+                .share("regions", new TreeSet<>(regions))
+                .share("strict-arns", dynamodb.strictArns())
+                .share("strong-index-reads", config.strongIndexReads())
+                .share("users", config.security().users().isPresent());
+    }
+}

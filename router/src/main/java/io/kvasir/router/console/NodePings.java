@@ -1,0 +1,102 @@
+package io.kvasir.router.console;
+
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.routing.node.NodeConnection;
+import io.kvasir.routing.rpc.CallResult;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Pings that find the nodes which this router cannot reach, also while it has no requests. They
+/// advance with the router's reports, so a pause of the router counts as one failure at most.
+public final class NodePings {
+    /// A node that responds is pinged for one report in this many, and any other for each.
+    static final int REPORTS_PER_PING = 5;
+
+    static final int FAILURES_MIN = 5;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodePings.class);
+    private static final long TIMEOUT_SECONDS = 3;
+    private static final Set<Status.Code> NO_RESPONSE =
+            Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+
+    private final Supplier<List<NodeConnection>> connections;
+    private Map<NodeConnection, Target> targets = Map.of();
+
+    public NodePings(Supplier<List<NodeConnection>> connections) {
+        this.connections = connections;
+    }
+
+    /// Sends the pings that are due, and adds the results of earlier ones to a self-check.
+    public synchronized void check(SelfCheck.Builder check) {
+        Map<NodeConnection, Target> current = new HashMap<>();
+        for (NodeConnection connection : connections.get()) {
+            Target target = targets.getOrDefault(connection, new Target(connection));
+            current.put(connection, target);
+            if (target.takeTurn()) {
+                var _ =
+                        connection
+                                .probe(
+                                        HealthGrpc.getCheckMethod(),
+                                        HealthCheckRequest.getDefaultInstance(),
+                                        Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                                .thenAccept(target::record);
+            }
+            if (target.isUnreachable()) {
+                check.addUnreachableNodes(connection.node().id().value());
+            }
+        }
+        targets = current;
+    }
+
+    private static final class Target {
+        private final NodeConnection connection;
+        private boolean isPending;
+        private int reportsUntilPing;
+        private long failures;
+
+        Target(NodeConnection connection) {
+            this.connection = connection;
+        }
+
+        synchronized boolean takeTurn() {
+            if (isPending || --reportsUntilPing > 0) {
+                return false;
+            }
+            isPending = true;
+            return true;
+        }
+
+        synchronized boolean isUnreachable() {
+            return failures >= FAILURES_MIN;
+        }
+
+        synchronized void record(CallResult<?> result) {
+            Status status =
+                    result instanceof CallResult.Failed<?> failed
+                            ? failed.status().getStatus()
+                            : Status.OK;
+            failures = NO_RESPONSE.contains(status.getCode()) ? failures + 1 : 0;
+            reportsUntilPing = failures == 0 ? REPORTS_PER_PING : 1;
+            isPending = false;
+            if (failures == FAILURES_MIN) {
+                LOG.warn(
+                        "Cannot reach node {} at {}: {}",
+                        connection.node().id(),
+                        connection.node().storageAddress(),
+                        status.getCause() == null
+                                ? status.getDescription()
+                                : status.getCause().getMessage());
+            }
+        }
+    }
+}
