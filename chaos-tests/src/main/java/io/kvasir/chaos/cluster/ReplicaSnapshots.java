@@ -17,22 +17,23 @@ import io.kvasir.testkit.history.ReplicaDigest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /// A reader that fetches whole replicas, as a peer does in a snapshot transfer, and hashes every
 /// record. It does not rely on what replicas report about themselves.
 public final class ReplicaSnapshots implements AutoCloseable {
-    private static final long PULL_SECONDS_MAX = 60;
+    private static final long PULL_SECONDS_MAX = 180;
     private static final int ROUNDS_MAX = 60;
     private static final long PAUSE_MILLIS = 500;
 
-    private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
+    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final ClusterWatch watch;
     private final Connections connections;
 
@@ -84,21 +85,20 @@ public final class ReplicaSnapshots implements AutoCloseable {
         return replicas.size() == wanted && indexes.size() == 1;
     }
 
+    /// Starts all transfers at once, because an entry may be applied during any one of them.
     private List<ReplicaChecksum> pull(DescribeClusterResponse cluster, PartitionStatus partition) {
-        List<ReplicaChecksum> replicas = new ArrayList<>();
-        for (String replica : partition.getPartition().getReplicasList()) {
-            for (NodeStatus node : cluster.getNodesList()) {
-                String name = node.getNode().getId() + "." + node.getNode().getStorageId();
-                if (name.equals(replica)) {
-                    pull(
-                                    node.getNode().getStorageAddress(),
-                                    new PartitionId(partition.getPartition().getId()),
-                                    replica)
-                            .ifPresent(replicas::add);
-                }
+        PartitionId id = new PartitionId(partition.getPartition().getId());
+        List<CompletableFuture<Optional<ReplicaChecksum>>> pulls = new ArrayList<>();
+        for (NodeStatus node : cluster.getNodesList()) {
+            String replica = node.getNode().getId() + "." + node.getNode().getStorageId();
+            if (partition.getPartition().getReplicasList().contains(replica)) {
+                pulls.add(
+                        CompletableFuture.supplyAsync(
+                                () -> pull(node.getNode().getStorageAddress(), id, replica),
+                                Thread::startVirtualThread));
             }
         }
-        return replicas;
+        return pulls.stream().flatMap(pull -> pull.join().stream()).toList();
     }
 
     private Optional<ReplicaChecksum> pull(String address, PartitionId partition, String replica) {
