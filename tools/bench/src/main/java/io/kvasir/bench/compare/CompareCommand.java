@@ -6,6 +6,7 @@ import io.kvasir.bench.servers.Target;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -50,6 +51,13 @@ public final class CompareCommand implements Callable<Integer> {
                             + " comparable.")
     private boolean atOnce;
 
+    @Option(
+            names = "--one-by-one",
+            description =
+                    "Finish each target before starting the next, warm related workloads up"
+                            + " together, and report the median round. Continues after a target fails.")
+    private boolean oneByOne;
+
     @Mixin private TargetOptions clusters = new TargetOptions();
     @Mixin private LoadOptions load = new LoadOptions();
 
@@ -73,15 +81,19 @@ public final class CompareCommand implements Callable<Integer> {
         }
         Path place = directory.path("kvasir-bench");
         List<Target> chosen = chosen(place);
+        if (oneByOne) {
+            if (atOnce || partitions.size() > 1) {
+                throw new InvalidArgumentException(
+                        "--one-by-one allows neither --at-once nor several values of --partitions");
+            }
+            return oneByOne(plan, chosen, partitions.getFirst(), place);
+        }
         directory.during(
                 place,
                 () -> chosen.forEach(TargetServers::stopQuietly),
                 () -> chosen.forEach(Target::checkRunning),
                 () ->
-                        showing.show(
-                                screen,
-                                load.json(),
-                                baseline == null ? ResultTable.DEFAULT_BASELINE : baseline,
+                        show(
                                 new Comparison(
                                                 plan,
                                                 chosen,
@@ -91,6 +103,30 @@ public final class CompareCommand implements Callable<Integer> {
                                                 screen.err()::println)
                                         .run()));
         return 0;
+    }
+
+    private int oneByOne(ComparisonPlan plan, List<Target> chosen, int partitions, Path place)
+            throws Exception {
+        var comparison =
+                new SequentialComparison(plan, partitions, load.random(), screen.err()::println);
+        show(
+                comparison.run(
+                        chosen,
+                        (target, work) ->
+                                directory.during(
+                                        place,
+                                        () -> TargetServers.stopQuietly(target),
+                                        target::checkRunning,
+                                        work)));
+        return comparison.hasFailed() ? 1 : 0;
+    }
+
+    private void show(List<Result> results) throws IOException {
+        showing.show(
+                screen,
+                load.json(),
+                baseline == null ? ResultTable.DEFAULT_BASELINE : baseline,
+                results);
     }
 
     private List<Target> chosen(Path place) {

@@ -249,7 +249,10 @@ final class Comparison {
         return !target.started().isEmpty()
                 && plan.data().items() <= COLD_ITEMS_MAX
                 && plan.workloads().stream()
-                        .noneMatch(each -> each.needsFeatures() || each.needsCollections());
+                        .noneMatch(each ->
+                                each.needsFeatures()
+                                        || each.needsCollections()
+                                        || each.suite() != Workload.Suite.BASIC);
     }
 
     private void keep(Result result, int count) {

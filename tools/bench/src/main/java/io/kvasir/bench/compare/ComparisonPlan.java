@@ -45,6 +45,11 @@ public record ComparisonPlan(
             throw new IllegalArgumentException(
                     "collections is " + data.collections() + "; ycsb-e needs at least 2");
         }
+        if ((workloads.contains(Workload.FEED) || workloads.contains(Workload.ORDER))
+                && data.collections() < 1) {
+            throw new IllegalArgumentException(
+                    "collections is " + data.collections() + "; feed and order need at least 1");
+        }
         workloads = List.copyOf(workloads);
         concurrencies = List.copyOf(concurrencies);
     }

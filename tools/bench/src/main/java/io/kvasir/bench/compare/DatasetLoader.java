@@ -1,9 +1,11 @@
 package io.kvasir.bench.compare;
 
+import io.kvasir.bench.application.Applications.Step;
 import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Dataset;
 import io.kvasir.bench.workload.Feature;
+import io.kvasir.bench.workload.Shape;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
@@ -36,21 +38,53 @@ final class DatasetLoader {
         if (!store.whyNot(Workload.WRITE).isEmpty()) {
             return;
         }
+        if (workloads.stream().anyMatch(each -> each.suite() == Workload.Suite.BASIC)) {
+            loadBasic(workloads, known);
+        }
+        Set<Shape> shapes = EnumSet.noneOf(Shape.class);
+        for (Workload workload : workloads) {
+            switch (workload.suite()) {
+                case BASIC -> {}
+                case APPLICATIONS -> {
+                    if (store.applications().isPresent()) {
+                        store.applications()
+                                .get()
+                                .load(workload, data, (count, step) -> all(0, count, step));
+                    }
+                }
+                case SMALL_ITEMS, LARGE_ITEMS -> shapes.add(workload.shape());
+            }
+        }
+        if (store instanceof KvasirStore kvasir) {
+            for (Shape shape : shapes) {
+                kvasir.prepare(shape);
+                all(
+                        known,
+                        shape.items(data),
+                        i -> store.perform(new StoreOperation.PutShaped(shape, i, (int) i)));
+            }
+        }
+    }
+
+    private void loadBasic(List<Workload> workloads, long known) throws Exception {
         // The first items are single puts, so that every store starts from the same load.
         if (known > 0 && store instanceof KvasirStore kvasir) {
             kvasir.load(known, data.items(), this::value);
         } else {
-            all(known, data.items(), key -> put(new StoreOperation.Put(key, value(key))));
+            all(known, data.items(), key -> store.perform(new StoreOperation.Put(key, value(key))));
         }
         if (known == 0 && workloads.stream().anyMatch(Workload::needsCollections)) {
             int each = data.placesEach();
             all(
                     0,
                     data.collections() * each,
-                    i -> put(new StoreOperation.PutIn(i / each, i % each, value(i))));
+                    i -> store.perform(new StoreOperation.PutIn(i / each, i % each, value(i))));
         }
         for (Feature feature : features(workloads)) {
-            all(known, data.items(), i -> put(new StoreOperation.PutWith(feature, i, i, value(i))));
+            all(
+                    known,
+                    data.items(),
+                    i -> store.perform(new StoreOperation.PutWith(feature, i, i, value(i))));
         }
     }
 
@@ -73,11 +107,11 @@ final class DatasetLoader {
 
     /// Retries on failure: puts are idempotent, and a store that has just started may still change
     /// leaders.
-    private void put(StoreOperation operation) throws Exception {
+    private static void repeat(Step step, long number) throws Exception {
         long start = System.nanoTime();
         for (boolean done = false; !done; ) {
             try {
-                store.perform(operation);
+                step.run(number);
                 done = true;
             } catch (RuntimeException e) {
                 if (System.nanoTime() - start > TIMEOUT.toNanos()) {
@@ -85,10 +119,6 @@ final class DatasetLoader {
                 }
             }
         }
-    }
-
-    private interface Step {
-        void run(long number) throws Exception;
     }
 
     private static void all(long from, long to, Step step) throws Exception {
@@ -101,7 +131,7 @@ final class DatasetLoader {
                             for (long n = next.getAndIncrement();
                                     n < to;
                                     n = next.getAndIncrement()) {
-                                step.run(n);
+                                repeat(step, n);
                             }
                             return null;
                         }));

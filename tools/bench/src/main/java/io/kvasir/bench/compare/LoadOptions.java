@@ -26,7 +26,9 @@ public final class LoadOptions {
                             + " update; with indexes: write-global-index,"
                             + " write-two-global-indexes, write-local-index,"
                             + " update-keys-only-index, index-lag; with streams:"
-                            + " write-stream-of-keys, write-stream-of-images, stream-lag (default:"
+                            + " write-stream-of-keys, write-stream-of-images, stream-lag;"
+                            + " applications: session, cart, feed, order; documents:"
+                            + " {put,add}-{small,large}-{document,flat}, add, add-two-partitions (default:"
                             + " write).")
     private List<String> workloads = List.of();
 
@@ -82,7 +84,8 @@ public final class LoadOptions {
             defaultValue = "100",
             paramLabel = "N",
             description =
-                    "Number of 100-item collections for query-newest-20 and ycsb-e"
+                    "Number of 100-item collections for query-newest-20 and ycsb-e,"
+                            + " and of feeds and customers"
                             + " (default: 100).")
     private long collections;
 

@@ -16,8 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator.SplittableGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// A runner that produces one result: a warm-up (once per target, workload and concurrency), then a
 /// measured window. Different targets may be measured concurrently.
@@ -30,10 +32,16 @@ final class MeasurementRunner {
     /// The lead time before each measured window, whose client is new.
     private static final Duration CONNECTING = Duration.ofSeconds(2);
 
+    /// The lead time with the client that ran the warm-up.
+    private static final Duration SWITCHING = Duration.ofSeconds(1);
+
+    private static final int WINDOWS_PER_MESSAGE = 20;
+
     private final ComparisonPlan plan;
     private final SplittableGenerator random;
     private final Consumer<String> progress;
     private final Map<Kind, WarmUp.Result> warmUps = new ConcurrentHashMap<>();
+    private @Nullable Store warmClient;
 
     private record Kind(String target, Workload workload, int concurrency) {}
 
@@ -46,23 +54,25 @@ final class MeasurementRunner {
     /// Measures one window, warming up first if that has not been done.
     Result of(Target target, Store store, Workload workload, int concurrency, Duration time)
             throws Exception {
-        List<Long> pids = target.pids();
         WarmUp.Result done = warmUps.get(new Kind(target.name(), workload, concurrency));
         WarmUp.Result warmUp =
                 done == null ? warmUp(target, store, workload, concurrency, false) : done;
         try (Load load = start(store, workload, concurrency)) {
-            Meter meter = meter(load, pids);
-            meter.next(atMostWarmUp(CONNECTING));
+            Meter meter = meter(load, target.pids());
+            meter.next(atMostWarmUp(store.equals(warmClient) ? SWITCHING : CONNECTING));
             Window window = meter.next(time);
             Result result =
                     Result.of(
                             target.name(),
                             workload,
-                            concurrency,
+                            workload.callers(concurrency),
                             window,
                             warmUp,
                             window.errors() == 0 ? "" : load.recording().lastError());
             progress.accept(Report.round(result));
+            if (window.errors() > 0) {
+                progress.accept("  last error: " + result.lastError());
+            }
             return result;
         }
     }
@@ -90,6 +100,32 @@ final class MeasurementRunner {
         }
     }
 
+    /// Runs one warm-up for several workloads and all concurrencies. Each call picks a workload at
+    /// random.
+    void warmUpTogether(Target target, Store store, List<Workload> workloads, int windowsMax)
+            throws InterruptedException {
+        int callers = workloads.getFirst().callers(plan.concurrencies().getLast());
+        try (Load load = ClosedLoop.start(call(store, workloads), callers, random.split())) {
+            Meter meter = meter(load, target.pids());
+            AtomicInteger windows = new AtomicInteger();
+            WarmUp.Source reported =
+                    () -> {
+                        Window window = meter.next(WARM_UP_WINDOW);
+                        if (windows.incrementAndGet() % WINDOWS_PER_MESSAGE == 0) {
+                            progress.accept(Report.warmingUp(target.name(), windows.get(), window));
+                        }
+                        return window;
+                    };
+            WarmUp.Result result = new WarmUp(windowsMax).run(reported, false);
+            for (Workload workload : workloads) {
+                plan.concurrencies()
+                        .forEach(each ->
+                                warmUps.put(new Kind(target.name(), workload, each), result));
+            }
+        }
+        warmClient = store;
+    }
+
     /// Makes every workload warm up again, because the store has changed.
     void forgetWarmUps() {
         warmUps.clear();
@@ -102,12 +138,21 @@ final class MeasurementRunner {
     }
 
     private synchronized Load start(Store store, Workload workload, int concurrency) {
-        OperationMix operations =
-                new OperationMix(workload, plan.data(), plan.freshness(), random.split());
-        Call call = own -> store.perform(operations.next(own));
+        Call call = call(store, List.of(workload));
+        int callers = workload.callers(concurrency);
         return plan.rate() == 0
-                ? ClosedLoop.start(call, concurrency, random.split())
-                : OpenLoop.start(call, plan.rate(), concurrency, random.split());
+                ? ClosedLoop.start(call, callers, random.split())
+                : OpenLoop.start(call, plan.rate(), callers, random.split());
+    }
+
+    private Call call(Store store, List<Workload> workloads) {
+        List<OperationMix> mixes =
+                workloads.stream()
+                        .map(each ->
+                                new OperationMix(
+                                        each, plan.data(), plan.freshness(), random.split()))
+                        .toList();
+        return own -> store.perform(mixes.get(own.nextInt(mixes.size())).next(own));
     }
 
     private static Meter meter(Load load, List<Long> pids) {

@@ -92,7 +92,14 @@ final class Report {
     static String line(String target, Workload workload, FirstMinute first) {
         return "%-15s %-15s %s %s"
                 .formatted(
-                        target, workload.word(), first.label(), figures(workload, first.window()));
+                        target,
+                        workload.word(),
+                        first.label(),
+                        figures(workload.isTransfer(), first.window()));
+    }
+
+    static String warmingUp(String target, int seconds, Window latest) {
+        return "%-15s warm-up, second %-12s %s".formatted(target, seconds, figures(false, latest));
     }
 
     static String round(Result result) {
@@ -102,10 +109,10 @@ final class Report {
                 result.target(),
                 result.workload().word(),
                 result.concurrency(),
-                figures(result.workload(), result.total()));
+                figures(result.workload().isTransfer(), result.total()));
     }
 
-    private static String figures(Workload workload, Window total) {
+    private static String figures(boolean showsCancelled, Window total) {
         return String.format(
                 Locale.ROOT,
                 "%8.0f op/s %8.0f op/server-CPU-s %7.1f us/op"
@@ -116,7 +123,7 @@ final class Report {
                 total.percentileMillis(P50),
                 total.percentileMillis(P99),
                 total.errors(),
-                workload.isTransfer() || total.cancelled() > 0
+                showsCancelled || total.cancelled() > 0
                         ? String.format(Locale.ROOT, "  cancelled %.2f%%", total.cancelledPercent())
                         : "",
                 total.serverCpu().isZero()

@@ -4,12 +4,13 @@ import io.kvasir.bench.load.WarmUp;
 import io.kvasir.bench.load.Window;
 import io.kvasir.bench.workload.Workload;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /// The measurements of one target, workload and concurrency over all rounds.
 ///
-/// @param total all rounds combined
+/// @param total all rounds combined, or the [#median] one
 /// @param lastError the error of the last failed operation; empty if none failed
 /// @param partitions 0 if the benchmark does not partition this target
 /// @param firstMinute present only for the first load that the run puts on these servers
@@ -65,6 +66,34 @@ record Result(
     /// The target's name, with its partitions if it has several.
     String series() {
         return partitions > 1 ? target + ", " + partitions + " partitions" : target;
+    }
+
+    /// Replaces the total by the median round, by operations per CPU-second: the lower of two
+    /// middle ones. The errors remain those of all rounds.
+    Result median() {
+        Window middle =
+                rounds.stream()
+                        .sorted(Comparator.comparingDouble(Window::operationsPerServerCpuSecond))
+                        .toList()
+                        .get((rounds.size() - 1) / 2);
+        Window shown =
+                new Window(
+                        middle.time(),
+                        middle.latencies(),
+                        total.errors(),
+                        middle.cancelled(),
+                        middle.serverCpu(),
+                        middle.compilerCpu());
+        return new Result(
+                target,
+                workload,
+                concurrency,
+                shown,
+                rounds,
+                warmUp,
+                lastError,
+                partitions,
+                firstMinute);
     }
 
     Result plus(Result later) {

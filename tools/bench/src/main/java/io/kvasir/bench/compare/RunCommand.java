@@ -2,6 +2,7 @@ package io.kvasir.bench.compare;
 
 import io.kvasir.bench.compare.Comparison.Schedule;
 import io.kvasir.bench.servers.RunningTarget;
+import io.kvasir.bench.workload.Workload;
 import io.kvasir.cli.option.TlsOptions;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -71,6 +72,10 @@ public final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (load.plan().workloads().contains(Workload.ADD_TWO_PARTITIONS)) {
+            throw new InvalidArgumentException(
+                    "add-two-partitions needs `bench compare`, which splits its table");
+        }
         RunningTarget target =
                 new RunningTarget(
                         endpoints,

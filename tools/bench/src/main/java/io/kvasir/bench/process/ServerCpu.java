@@ -19,7 +19,7 @@ public final class ServerCpu {
     /// Field positions after the command's closing parenthesis.
     private static final int STAT_USER_TICKS = 11;
 
-    private static final int STAT_KERNEL_TICKS = 12;
+    private static final int STAT_ENDED_CHILDREN_TICKS = 13;
 
     /// The thread name as truncated by the kernel.
     private static final String COMPILER_THREAD = " CompilerThre)";
@@ -30,7 +30,8 @@ public final class ServerCpu {
     public static Duration consumed(Collection<Long> pids) {
         Duration sum = Duration.ZERO;
         for (long pid : pids) {
-            sum = sum.plus(parsed(stat(pid)));
+            String stat = stat(pid);
+            sum = sum.plus(parsed(stat)).plus(userAndKernel(stat, STAT_ENDED_CHILDREN_TICKS));
             Stream<ProcessHandle> children =
                     ProcessHandle.of(pid).stream().flatMap(ProcessHandle::descendants);
             for (ProcessHandle child : children.toList()) {
@@ -68,9 +69,12 @@ public final class ServerCpu {
 
     /// @param stat a line of /proc/PID/stat
     static Duration parsed(String stat) {
+        return userAndKernel(stat, STAT_USER_TICKS);
+    }
+
+    private static Duration userAndKernel(String stat, int userField) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).strip().split(" ", -1);
-        long ticks =
-                Long.parseLong(fields[STAT_USER_TICKS]) + Long.parseLong(fields[STAT_KERNEL_TICKS]);
+        long ticks = Long.parseLong(fields[userField]) + Long.parseLong(fields[userField + 1]);
         return Duration.ofNanos(ticks * NANOS_PER_TICK);
     }
 

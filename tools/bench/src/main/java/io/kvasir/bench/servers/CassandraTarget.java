@@ -158,6 +158,11 @@ final class CassandraTarget implements Target {
                 hints_directory: '%5$s/hints'
                 cdc_raw_directory: '%5$s/cdc'
                 auto_bootstrap: false
+                paxos_variant: v2
+                storage_compatibility_mode: NONE
+                memtable_allocation_type: offheap_objects
+                memtable: {configurations: {default: {class_name: TrieMemtable}}}
+                sstable: {selected_format: bti}
                 batch_size_warn_threshold: 50KiB
                 """
                         .formatted(host(node), peerPort, clientPort, host(0), directory));

@@ -2,6 +2,7 @@ package io.kvasir.bench.servers;
 
 import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
+import io.kvasir.client.KvasirClient;
 import io.kvasir.launcher.ServerProcess.Role;
 import java.util.List;
 
@@ -53,7 +54,14 @@ record KvasirTarget(String name, KvasirServers servers, boolean direct, boolean 
 
     @Override
     public boolean split(int partitions) throws InterruptedException {
-        Partitions.split(servers, KvasirStore.ITEMS, partitions);
+        try (KvasirClient client = servers.clientFor(servers.routers()).build()) {
+            for (var table : client.describeCluster().getTablesList()) {
+                int wanted = KvasirStore.partitions(table.getName(), partitions);
+                if (wanted > 1) {
+                    Partitions.split(servers, table.getName(), wanted);
+                }
+            }
+        }
         return true;
     }
 

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// A three-member MongoDB replica set. Each cache is as large as a Kvasir node's `block-cache`; by
-/// default each would take half of the memory.
+/// A three-member MongoDB replica set. Each cache holds all data; by default each would take half
+/// of the memory.
 final class MongoDbTarget implements Target {
     private static final String HOST = "127.0.0.1";
     private static final int MEMBERS = 3;
     private static final String REPLICA_SET = "bench";
-    private static final String CACHE_GB = "0.25";
+    private static final String CACHE_GB = "1";
 
     /// By default, every call that takes 100 ms is logged, which is nearly all under CPU
     /// saturation.

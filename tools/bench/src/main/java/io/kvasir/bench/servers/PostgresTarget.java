@@ -14,9 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/// PostgreSQL from Debian's package, with a primary and a synchronous standby. A commit is
-/// acknowledged when both have synced it to disk. This is one replica fewer than the other stores
-/// keep.
+/// PostgreSQL from Debian's package, with a primary and two standbys. A commit is acknowledged when
+/// the primary and either standby have synced it to disk.
 final class PostgresTarget implements Target {
     private static final String HOST = "127.0.0.1";
     private static final String PACKAGE = "postgresql";
@@ -28,13 +27,13 @@ final class PostgresTarget implements Target {
 
     private final Site site;
     private final int primaryPort;
-    private final int standbyPort;
+    private final List<Integer> standbyPorts;
     private final List<ChildProcess> servers = new CopyOnWriteArrayList<>();
 
     PostgresTarget(Site site) {
         this.site = site;
         this.primaryPort = site.ports().next();
-        this.standbyPort = site.ports().next();
+        this.standbyPorts = List.of(site.ports().next(), site.ports().next());
     }
 
     @Override
@@ -51,13 +50,21 @@ final class PostgresTarget implements Target {
             allowPassage(home);
         }
         Path primary = home.resolve("primary");
-        Path standby = home.resolve("standby");
         run(
                 "initdb",
                 home,
                 command("initdb", "-D", primary.toString(), "-A", "trust", "-U", "postgres"));
-        servers.add(server("postgres-primary", home, primary, primaryPort, "standby"));
+        servers.add(server("postgres-primary", home, primary, primaryPort, "ANY 1 (*)"));
         awaitConnection(primaryPort);
+        for (int i = 0; i < standbyPorts.size(); i++) {
+            startStandby(home, "standby" + (i + 1), standbyPorts.get(i));
+        }
+        Readiness.await(this, READY_TIMEOUT, this::checkRunning);
+    }
+
+    /// The slot keeps the log for a standby that falls behind, which would otherwise drop out.
+    private void startStandby(Path home, String name, int port) throws InterruptedException {
+        Path standby = home.resolve(name);
         run(
                 "pg_basebackup",
                 home,
@@ -72,11 +79,13 @@ final class PostgresTarget implements Target {
                         "-D",
                         standby.toString(),
                         "-R",
+                        "--checkpoint=fast",
+                        "--create-slot",
+                        "--slot=" + name,
                         "-d",
-                        "application_name=standby"));
-        servers.add(server("postgres-standby", home, standby, standbyPort, ""));
-        awaitConnection(standbyPort);
-        Readiness.await(this, READY_TIMEOUT, this::checkRunning);
+                        "application_name=" + name));
+        servers.add(server("postgres-" + name, home, standby, port, ""));
+        awaitConnection(port);
     }
 
     @Override
@@ -107,7 +116,13 @@ final class PostgresTarget implements Target {
                         "-c",
                         "synchronous_standby_names=" + standbys,
                         "-c",
-                        "shared_buffers=256MB",
+                        "shared_buffers=1GB",
+                        "-c",
+                        "max_wal_size=4GB",
+                        // For cached data. It also keeps queries on their index while tables are
+                        // small.
+                        "-c",
+                        "random_page_cost=1",
                         "-c",
                         "hot_standby=on"),
                 Map.of());
@@ -183,7 +198,10 @@ final class PostgresTarget implements Target {
 
     @Override
     public Store connect() {
-        return PostgresStore.connect(url(primaryPort), url(standbyPort));
+        return PostgresStore.connect(
+                Stream.concat(Stream.of(primaryPort), standbyPorts.stream())
+                        .map(PostgresTarget::url)
+                        .toList());
     }
 
     @Override

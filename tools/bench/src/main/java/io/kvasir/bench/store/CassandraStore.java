@@ -1,5 +1,6 @@
 package io.kvasir.bench.store;
 
+import io.kvasir.bench.application.Applications;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
@@ -8,16 +9,18 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// A Cassandra client that sends prepared CQL statements to the nodes round-robin. Writes and
 /// strong reads use QUORUM, eventual reads use ONE, and the counter uses lightweight transactions.
 public final class CassandraStore implements Store {
-    private static final int ONE = 0x0001;
-    private static final int QUORUM = 0x0004;
+    static final int ONE = 0x0001;
+    static final int QUORUM = 0x0004;
     private static final int SERIAL = 0x0008;
     private static final int FLAG_VALUES = 0x01;
+    private static final int FLAG_SKIP_METADATA = 0x02;
     private static final int FLAG_SERIAL = 0x10;
     private static final String PUT = "INSERT INTO bench.items (k, v) VALUES (?, ?)";
     private static final String GET = "SELECT v FROM bench.items WHERE k = ?";
@@ -41,12 +44,14 @@ public final class CassandraStore implements Store {
 
     private final List<CqlConnection> nodes;
     private final AtomicInteger turn = new AtomicInteger();
+    private final Applications applications;
 
     /// A statement has the same id on all nodes: a digest of its text.
     private final Map<String, byte[]> prepared = new ConcurrentHashMap<>();
 
     private CassandraStore(List<CqlConnection> nodes) {
         this.nodes = nodes;
+        this.applications = new Applications(new CassandraApplications(this));
     }
 
     public static CassandraStore connect(List<String> hosts, int port) {
@@ -56,12 +61,16 @@ public final class CassandraStore implements Store {
 
     @Override
     public String whyNot(Workload workload) {
-        return Store.withoutFeatures(workload);
+        return Store.withApplications(workload);
     }
 
     @Override
     public void prepare() {
-        for (String statement : SCHEMA) {
+        define(SCHEMA);
+    }
+
+    void define(List<String> schema) {
+        for (String statement : schema) {
             nodes.getFirst()
                     .call(
                             CqlConnection.QUERY,
@@ -74,7 +83,12 @@ public final class CassandraStore implements Store {
     }
 
     @Override
-    public void perform(StoreOperation operation) {
+    public Optional<Applications> applications() {
+        return Optional.of(applications);
+    }
+
+    @Override
+    public void perform(StoreOperation operation) throws Exception {
         switch (operation) {
             case StoreOperation.Put(long key, Bytes value) -> put(key, value);
             case StoreOperation.Get(long key, Freshness freshness) -> get(key, freshness);
@@ -89,7 +103,8 @@ public final class CassandraStore implements Store {
             case StoreOperation.Newest(long collection, int count) ->
                     execute(NEWEST, ONE, key(collection), integer(count));
             case StoreOperation.Count(long counter) -> count(utf8("counter-" + counter));
-            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
+            case StoreOperation.UserAction action -> applications.perform(action);
+            case StoreOperation.Featured _, StoreOperation.Transfer _, StoreOperation.Shaped _ ->
                     throw new IllegalArgumentException("" + operation);
             case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }
@@ -123,11 +138,11 @@ public final class CassandraStore implements Store {
                                     bigint(ByteBuffer.wrap(now.getFirst()).getLong() + 1),
                                     counter,
                                     now.getFirst());
-            counted = CqlMessages.firstRow(response).getFirst()[0] == 1;
+            counted = CqlMessages.wasApplied(response);
         }
     }
 
-    private byte[] execute(String statement, int consistency, byte[]... values) {
+    byte[] execute(String statement, int consistency, byte[]... values) {
         CqlConnection node = any();
         byte[] id = id(statement);
         return node.call(
@@ -136,7 +151,7 @@ public final class CassandraStore implements Store {
                     out.writeShort(id.length);
                     out.write(id);
                     out.writeShort(consistency);
-                    out.writeByte(FLAG_VALUES | FLAG_SERIAL);
+                    out.writeByte(FLAG_VALUES | FLAG_SKIP_METADATA | FLAG_SERIAL);
                     out.writeShort(values.length);
                     for (byte[] value : values) {
                         CqlConnection.writeValue(out, value);
@@ -146,19 +161,27 @@ public final class CassandraStore implements Store {
     }
 
     private void putAll(List<Long> keys, Bytes value) {
-        byte[] id = id(PUT);
+        batch(keys.stream().map(key -> new Write(PUT, List.of(key(key), value.array()))).toList());
+    }
+
+    record Write(String statement, List<byte[]> values) {}
+
+    /// Sends a logged batch.
+    void batch(List<Write> writes) {
         any().call(
                         CqlConnection.BATCH,
                         out -> {
                             out.writeByte(0);
-                            out.writeShort(keys.size());
-                            for (long key : keys) {
+                            out.writeShort(writes.size());
+                            for (Write write : writes) {
+                                byte[] id = id(write.statement());
                                 out.writeByte(1);
                                 out.writeShort(id.length);
                                 out.write(id);
-                                out.writeShort(2);
-                                CqlConnection.writeValue(out, key(key));
-                                CqlConnection.writeValue(out, value.array());
+                                out.writeShort(write.values().size());
+                                for (byte[] value : write.values()) {
+                                    CqlConnection.writeValue(out, value);
+                                }
                             }
                             out.writeShort(QUORUM);
                             out.writeByte(0);
@@ -190,19 +213,19 @@ public final class CassandraStore implements Store {
         nodes.forEach(CqlConnection::close);
     }
 
-    private static byte[] key(long key) {
+    static byte[] key(long key) {
         return utf8(Keys.text(key));
     }
 
-    private static byte[] utf8(String text) {
+    static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static byte[] bigint(long value) {
+    static byte[] bigint(long value) {
         return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
-    private static byte[] integer(int value) {
+    static byte[] integer(int value) {
         return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
     }
 }

@@ -31,6 +31,15 @@ final class CqlMessages {
     /// Returns the first row's values, or an empty list if there is no row. Absent values are
     /// empty.
     static List<byte[]> firstRow(byte[] body) {
+        return rows(body).stream().findFirst().orElse(List.of());
+    }
+
+    /// Whether the condition of a lightweight transaction held.
+    static boolean wasApplied(byte[] body) {
+        return firstRow(body).getFirst()[0] == 1;
+    }
+
+    static List<List<byte[]>> rows(byte[] body) {
         ByteBuffer in = ByteBuffer.wrap(body);
         if (in.getInt() != KIND_ROWS) {
             return List.of();
@@ -43,15 +52,17 @@ final class CqlMessages {
         if ((flags & NO_METADATA) == 0) {
             skipColumns(in, flags, columns);
         }
-        List<byte[]> row = new ArrayList<>();
-        if (in.getInt() > 0) {
+        List<List<byte[]>> rows = new ArrayList<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            List<byte[]> row = new ArrayList<>(columns);
             for (int i = 0; i < columns; i++) {
                 byte[] value = new byte[Math.max(0, in.getInt())];
                 in.get(value);
                 row.add(value);
             }
+            rows.add(row);
         }
-        return row;
+        return rows;
     }
 
     /// Assumes simple types: a type id without parameters.

@@ -110,7 +110,10 @@ public final class DynamoDbHttpStore implements Store {
                                             Keys.text(collection),
                                             count));
             case StoreOperation.Count(long counter) -> count("counter-" + counter);
-            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
+            case StoreOperation.Featured _,
+                    StoreOperation.Transfer _,
+                    StoreOperation.Shaped _,
+                    StoreOperation.UserAction _ ->
                     throw new IllegalArgumentException("" + operation);
             case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         };

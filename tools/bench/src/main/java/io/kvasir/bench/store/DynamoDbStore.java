@@ -135,7 +135,10 @@ public final class DynamoDbStore implements Store {
                                     .scanIndexForward(false)
                                     .limit(count));
             case StoreOperation.Count(long counter) -> count(counter);
-            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
+            case StoreOperation.Featured _,
+                    StoreOperation.Transfer _,
+                    StoreOperation.Shaped _,
+                    StoreOperation.UserAction _ ->
                     throw new IllegalArgumentException("" + operation);
             case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }

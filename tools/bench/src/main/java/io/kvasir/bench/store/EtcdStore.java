@@ -101,7 +101,10 @@ public final class EtcdStore implements Store {
                                     member(collection, 0), end(collection), count, true));
             case StoreOperation.Count(long counter) ->
                     count(EtcdMessages.utf8("counter-" + counter));
-            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
+            case StoreOperation.Featured _,
+                    StoreOperation.Transfer _,
+                    StoreOperation.Shaped _,
+                    StoreOperation.UserAction _ ->
                     throw new IllegalArgumentException("" + operation);
             case StoreOperation.PutAll(List<Long> keys, Bytes value) ->
                     call(

@@ -9,6 +9,7 @@ import java.util.stream.LongStream;
 /// The key format of all stores: 16 characters that sort in numeric order.
 final class Keys {
     private static final int DIGITS = 12;
+    private static final int CANDIDATES = 100;
     private static final String ZEROS = "0".repeat(DIGITS);
 
     private Keys() {}
@@ -25,6 +26,16 @@ final class Keys {
                 .sorted()
                 .map(packed -> from + (int) packed)
                 .toArray();
+    }
+
+    /// Returns a distinct text whose hash is in the lower half of the range if the key is even, and
+    /// otherwise in the upper half.
+    static String inHalfByParity(long key) {
+        long candidate = key * CANDIDATES;
+        while (hash(candidate) >>> (Long.SIZE - 1) != key % 2) {
+            candidate++;
+        }
+        return text(candidate);
     }
 
     private static long hash(long key) {

@@ -1,5 +1,7 @@
 package io.kvasir.bench.store;
 
+import io.kvasir.bench.application.Applications;
+import io.kvasir.bench.workload.Shape;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
@@ -10,6 +12,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Query;
 import io.kvasir.client.TableAlreadyExistsException;
+import io.kvasir.client.TableIndex;
 import io.kvasir.client.TransactWrite;
 import io.kvasir.client.UpdateItem;
 import io.kvasir.model.Bytes;
@@ -21,10 +24,13 @@ import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /// A store accessed with Kvasir's Java client, through routers or directly on the storage nodes.
 public final class KvasirStore implements Store {
@@ -47,10 +53,14 @@ public final class KvasirStore implements Store {
 
     private final KvasirClient client;
     private final FeatureTables features;
+    private final DocumentTables documents;
+    private final Applications applications;
 
     private KvasirStore(KvasirClient client) {
         this.client = client;
         this.features = new FeatureTables(client);
+        this.documents = new DocumentTables(client);
+        this.applications = new Applications(new KvasirApplications(client));
     }
 
     /// @param direct whether the client routes requests itself
@@ -68,13 +78,35 @@ public final class KvasirStore implements Store {
 
     @Override
     public void prepare() {
-        create(ITEMS, KeySchema.of(KEY, KeyType.S));
-        create(COLLECTIONS, KeySchema.of(KEY, KeyType.S, PLACE, KeyType.N));
+        create(client, ITEMS, KeySchema.of(KEY, KeyType.S));
+        create(client, COLLECTIONS, KeySchema.of(KEY, KeyType.S, PLACE, KeyType.N));
     }
 
-    private void create(String table, KeySchema schema) {
+    /// Creates the table for the items of a shape.
+    public void prepare(Shape shape) {
+        documents.create(shape);
+    }
+
+    /// Returns how many partitions a table needs in a run with `wanted`; 1 if it is never split.
+    public static int partitions(String table, int wanted) {
+        if (table.equals(DocumentTables.table(Shape.TINY))) {
+            return Math.max(2, wanted);
+        }
+        Stream<String> split =
+                Stream.concat(
+                        Stream.of(
+                                ITEMS,
+                                KvasirApplications.SESSIONS,
+                                KvasirApplications.CARTS,
+                                KvasirApplications.FEEDS,
+                                KvasirApplications.SHOP),
+                        Arrays.stream(Shape.values()).map(DocumentTables::table));
+        return split.anyMatch(table::equals) ? wanted : 1;
+    }
+
+    static void create(KvasirClient client, String table, KeySchema schema, TableIndex... indexes) {
         try {
-            client.createTable(table, schema);
+            client.createTable(table, schema, List.of(indexes));
         } catch (TableAlreadyExistsException already) {
             // An earlier turn created it.
         }
@@ -91,7 +123,12 @@ public final class KvasirStore implements Store {
     }
 
     @Override
-    public void perform(StoreOperation operation) {
+    public Optional<Applications> applications() {
+        return Optional.of(applications);
+    }
+
+    @Override
+    public void perform(StoreOperation operation) throws Exception {
         switch (operation) {
             case StoreOperation.Put(long key, Bytes value) ->
                     client.put(PutItem.into(ITEMS, item(key, value)));
@@ -120,6 +157,8 @@ public final class KvasirStore implements Store {
                                     .onlyIf(BELOW_BOUND));
             case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
             case StoreOperation.Transfer(long from, long to) -> transfer(from, to);
+            case StoreOperation.UserAction action -> applications.perform(action);
+            case StoreOperation.Shaped shaped -> documents.perform(shaped);
             case StoreOperation.Featured featured -> features.perform(featured);
         }
     }

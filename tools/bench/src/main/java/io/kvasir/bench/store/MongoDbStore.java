@@ -19,12 +19,14 @@ import com.mongodb.client.model.ReplaceOptions;
 import com.mongodb.client.model.Sorts;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
+import io.kvasir.bench.application.Applications;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -46,6 +48,7 @@ public final class MongoDbStore implements Store {
     private static final ReplaceOptions OR_INSERT = new ReplaceOptions().upsert(true);
 
     private final MongoClient client;
+    private final Applications applications;
     private final MongoCollection<BsonDocument> items;
     private final MongoCollection<BsonDocument> collections;
     private final MongoCollection<BsonDocument> counters;
@@ -56,6 +59,7 @@ public final class MongoDbStore implements Store {
     private MongoDbStore(MongoClient client) {
         this.client = client;
         MongoDatabase database = client.getDatabase("bench");
+        this.applications = new Applications(new MongoDbApplications(client, database));
         this.items = database.getCollection("items", BsonDocument.class);
         this.collections = database.getCollection("collections", BsonDocument.class);
         this.counters = database.getCollection("counters", BsonDocument.class);
@@ -102,7 +106,7 @@ public final class MongoDbStore implements Store {
 
     @Override
     public String whyNot(Workload workload) {
-        return Store.withoutFeatures(workload);
+        return Store.withApplications(workload);
     }
 
     @Override
@@ -111,7 +115,12 @@ public final class MongoDbStore implements Store {
     }
 
     @Override
-    public void perform(StoreOperation operation) {
+    public Optional<Applications> applications() {
+        return Optional.of(applications);
+    }
+
+    @Override
+    public void perform(StoreOperation operation) throws Exception {
         switch (operation) {
             case StoreOperation.Put(long key, Bytes value) -> put(items, key(key), value);
             case StoreOperation.Get(long key, Freshness freshness) -> get(key, freshness);
@@ -126,7 +135,8 @@ public final class MongoDbStore implements Store {
             case StoreOperation.Newest(long collection, int count) ->
                     readAll(membersFrom(collection, 0).sort(Sorts.descending(ID)), count);
             case StoreOperation.Count(long counter) -> count("counter-" + counter);
-            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
+            case StoreOperation.UserAction action -> applications.perform(action);
+            case StoreOperation.Featured _, StoreOperation.Transfer _, StoreOperation.Shaped _ ->
                     throw new IllegalArgumentException("" + operation);
             case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         }

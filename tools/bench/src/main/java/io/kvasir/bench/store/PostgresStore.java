@@ -1,5 +1,6 @@
 package io.kvasir.bench.store;
 
+import io.kvasir.bench.application.Applications;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
@@ -14,10 +15,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// A PostgreSQL client that uses JDBC and prepared statements, with one connection per call in
-/// flight. Strong reads go to the primary; eventual reads are spread over primary and standby.
+/// flight. Strong reads go to the primary; eventual reads are spread over all servers.
 public final class PostgresStore implements Store {
     private static final String PUT =
             "INSERT INTO items VALUES (?, ?) ON CONFLICT (k) DO UPDATE SET v = EXCLUDED.v";
@@ -34,7 +36,7 @@ public final class PostgresStore implements Store {
                     + " WHERE c.n < 9223372036854775807";
 
     /// A connection with its statements.
-    private record Session(Connection connection, Map<String, PreparedStatement> statements) {
+    record Session(Connection connection, Map<String, PreparedStatement> statements) {
         PreparedStatement prepared(String sql) throws SQLException {
             PreparedStatement known = statements.get(sql);
             if (known == null) {
@@ -47,12 +49,12 @@ public final class PostgresStore implements Store {
 
     /// An action that has exclusive use of a connection.
     @FunctionalInterface
-    private interface Work {
+    interface Work {
         void on(Session session) throws SQLException;
     }
 
     /// A connection pool for one server.
-    private static final class Pool {
+    static final class Pool {
         private final String url;
         private final ConcurrentLinkedQueue<Session> idle = new ConcurrentLinkedQueue<>();
 
@@ -86,21 +88,23 @@ public final class PostgresStore implements Store {
     }
 
     private final Pool primary;
-    private final Pool standby;
+    private final List<Pool> servers;
+    private final Applications applications;
 
-    private PostgresStore(Pool primary, Pool standby) {
-        this.primary = primary;
-        this.standby = standby;
+    private PostgresStore(List<Pool> servers) {
+        this.primary = servers.getFirst();
+        this.servers = servers;
+        this.applications = new Applications(new PostgresApplications(primary));
     }
 
-    /// @param primary a JDBC URL, like `standby`
-    public static PostgresStore connect(String primary, String standby) {
-        return new PostgresStore(new Pool(primary), new Pool(standby));
+    /// @param urls the JDBC URLs of the primary, and then of its standbys
+    public static PostgresStore connect(List<String> urls) {
+        return new PostgresStore(urls.stream().map(Pool::new).toList());
     }
 
     @Override
     public String whyNot(Workload workload) {
-        return Store.withoutFeatures(workload);
+        return Store.withApplications(workload);
     }
 
     @Override
@@ -118,7 +122,12 @@ public final class PostgresStore implements Store {
     }
 
     @Override
-    public void perform(StoreOperation operation) throws SQLException {
+    public Optional<Applications> applications() {
+        return Optional.of(applications);
+    }
+
+    @Override
+    public void perform(StoreOperation operation) throws Exception {
         switch (operation) {
             case StoreOperation.Put(long key, Bytes value) ->
                     primary.run(session -> put(session, key, value));
@@ -139,7 +148,8 @@ public final class PostgresStore implements Store {
                         statement.setString(1, "counter-" + counter);
                         statement.executeUpdate();
                     });
-            case StoreOperation.Featured _, StoreOperation.Transfer _ ->
+            case StoreOperation.UserAction action -> applications.perform(action);
+            case StoreOperation.Featured _, StoreOperation.Transfer _, StoreOperation.Shaped _ ->
                     throw new IllegalArgumentException("" + operation);
             case StoreOperation.PutAll(List<Long> keys, Bytes value) ->
                     primary.run(session -> putAll(session, keys, value));
@@ -161,7 +171,7 @@ public final class PostgresStore implements Store {
 
     /// Picks the server by thread, so that each caller always uses the same one.
     private Pool reader() {
-        return Thread.currentThread().threadId() % 2 == 0 ? primary : standby;
+        return servers.get(Math.floorMod(Thread.currentThread().threadId(), servers.size()));
     }
 
     private static void put(Session session, long key, Bytes value) throws SQLException {
@@ -218,7 +228,6 @@ public final class PostgresStore implements Store {
 
     @Override
     public void close() {
-        primary.close();
-        standby.close();
+        servers.forEach(Pool::close);
     }
 }

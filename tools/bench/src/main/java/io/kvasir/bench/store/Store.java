@@ -1,5 +1,6 @@
 package io.kvasir.bench.store;
 
+import io.kvasir.bench.application.Applications;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.Workload;
 import java.util.Optional;
@@ -8,11 +9,27 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /// A client of a benchmarked store.
 public interface Store extends AutoCloseable {
-    /// Implements `whyNot` for a store without transfers and feature tables.
+    /// Implements `whyNot` for a store that has only the basic operations.
     static String withoutFeatures(Workload workload) {
-        return workload.needsFeatures() || workload.isTransfer()
-                ? "requires Kvasir's native client"
-                : "";
+        return workload.suite() == Workload.Suite.APPLICATIONS
+                ? "is not implemented for this target"
+                : withApplications(workload);
+    }
+
+    /// Implements `whyNot` for a store that also has [#applications].
+    static String withApplications(Workload workload) {
+        boolean isNative =
+                switch (workload.suite()) {
+                    case BASIC -> workload.needsFeatures() || workload.isTransfer();
+                    case APPLICATIONS -> false;
+                    case SMALL_ITEMS, LARGE_ITEMS -> true;
+                };
+        return isNative ? "requires Kvasir's native client" : "";
+    }
+
+    /// Empty if the store does not support the application workloads.
+    default Optional<Applications> applications() {
+        return Optional.empty();
     }
 
     /// Returns why the workload is unsupported, or an empty string if it is supported.

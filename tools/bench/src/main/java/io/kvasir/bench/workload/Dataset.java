@@ -12,6 +12,11 @@ public record Dataset(long items, int valueBytes, long collections, int placesEa
         return new Dataset(changed, valueBytes, collections, placesEach);
     }
 
+    /// Carts are ten times as large as sessions, so there are a tenth as many.
+    public long carts() {
+        return Math.ceilDiv(items, 10);
+    }
+
     public Dataset {
         if (items < 2) {
             throw new IllegalArgumentException("items is " + items + "; at least 2 are needed");

@@ -18,6 +18,9 @@ public final class OperationMix {
     private static final double HALF = 0.5;
     private static final double MOSTLY = 0.95;
 
+    /// The share of writes that are read back: too few to set the p99.
+    private static final double READ_BACK = 0.005;
+
     private final Workload workload;
     private final Dataset data;
     private final Freshness freshness;
@@ -81,17 +84,51 @@ public final class OperationMix {
             case UPDATE, UPDATE_KEYS_ONLY_INDEX ->
                     new StoreOperation.UpdateWith(
                             workload.feature(), uniform(random), values.next(random));
-            case INDEX_LAG ->
-                    new StoreOperation.PutUntilShown(
-                            count.getAndIncrement(),
-                            newPlace.getAndIncrement(),
-                            values.next(random));
-            case STREAM_LAG ->
-                    new StoreOperation.PutUntilRead(
-                            count.getAndIncrement(),
-                            newPlace.getAndIncrement(),
-                            values.next(random));
+            case INDEX_LAG -> putUntilShown(random);
+            case STREAM_LAG -> putUntilRead(random);
+            case SESSION -> new StoreOperation.RenewSession(uniform(random));
+            case CART -> changeCart(random);
+            case FEED -> new StoreOperation.Post(random.nextLong(data.collections()));
+            case ORDER -> placeOrder(random);
+            case PUT_SMALL_DOCUMENT, PUT_SMALL_FLAT, PUT_LARGE_DOCUMENT, PUT_LARGE_FLAT ->
+                    new StoreOperation.PutShaped(
+                            workload.shape(), shaped(random), random.nextInt());
+            case ADD, ADD_SMALL_DOCUMENT, ADD_SMALL_FLAT, ADD_LARGE_DOCUMENT, ADD_LARGE_FLAT ->
+                    new StoreOperation.Add(workload.shape(), shaped(random));
+            case ADD_TWO_PARTITIONS -> new StoreOperation.AddToBoth(even(random), even(random) + 1);
         };
+    }
+
+    private StoreOperation putUntilShown(RandomGenerator random) {
+        return new StoreOperation.PutUntilShown(
+                count.getAndIncrement(), newPlace.getAndIncrement(), values.next(random));
+    }
+
+    private StoreOperation putUntilRead(RandomGenerator random) {
+        return new StoreOperation.PutUntilRead(
+                count.getAndIncrement(), newPlace.getAndIncrement(), values.next(random));
+    }
+
+    private StoreOperation changeCart(RandomGenerator random) {
+        return new StoreOperation.ChangeCart(
+                random.nextLong(data.carts()),
+                random.nextInt(StoreOperation.ChangeCart.LINES),
+                random.nextDouble() < READ_BACK);
+    }
+
+    private StoreOperation placeOrder(RandomGenerator random) {
+        return new StoreOperation.PlaceOrder(
+                uniform(random),
+                random.nextLong(data.collections()),
+                random.nextDouble() < READ_BACK);
+    }
+
+    private long shaped(RandomGenerator random) {
+        return random.nextLong(workload.shape().items(data));
+    }
+
+    private long even(RandomGenerator random) {
+        return 2 * random.nextLong(workload.shape().items(data) / 2);
     }
 
     private StoreOperation get(RandomGenerator random) {

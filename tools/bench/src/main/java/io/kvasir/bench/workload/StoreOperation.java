@@ -40,6 +40,35 @@ public sealed interface StoreOperation {
     /// bound on the first balance, always holds.
     record Transfer(long from, long to) implements StoreOperation {}
 
+    /// One action of an application's user, which may take several requests.
+    sealed interface UserAction extends StoreOperation {}
+
+    record RenewSession(long session) implements UserAction {}
+
+    /// @param readsBack whether to check the write with additional reads
+    record ChangeCart(long cart, int line, boolean readsBack) implements UserAction {
+        public static final int LINES = 100;
+    }
+
+    record Post(long feed) implements UserAction {}
+
+    /// @param readsBack whether to wait until the index has the order
+    record PlaceOrder(long product, long customer, boolean readsBack) implements UserAction {}
+
+    /// An operation on the table that holds the items of one [Shape].
+    sealed interface Shaped extends StoreOperation {}
+
+    record PutShaped(Shape shape, long key, int counter) implements Shaped {}
+
+    /// An increment of an existing item's counter.
+    record Add(Shape shape, long key) implements Shaped {}
+
+    /// A transaction that increments two tiny items, one in each half of the hash range.
+    ///
+    /// @param first an even key
+    /// @param second an odd key
+    record AddToBoth(long first, long second) implements Shaped {}
+
     /// An operation on a table that has a feature.
     sealed interface Featured extends StoreOperation {
         Feature feature();

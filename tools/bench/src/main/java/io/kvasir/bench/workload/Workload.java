@@ -48,16 +48,79 @@ public enum Workload {
     /// Inserts, each timed until it appears in a global index.
     INDEX_LAG(Feature.GLOBAL_INDEX),
     /// Inserts, each timed until a reader of the table's stream receives it.
-    STREAM_LAG(Feature.STREAM_OF_KEYS);
+    STREAM_LAG(Feature.STREAM_OF_KEYS),
+    /// A read of a session, and an update on the condition that its version is unchanged.
+    SESSION(Suite.APPLICATIONS),
+    /// An update of one line in a document of 5 KB.
+    CART(Suite.APPLICATIONS),
+    /// A new post, and a query for the newest 20 of its feed.
+    FEED(Suite.APPLICATIONS),
+    /// A transaction that takes stock and adds an order, and an index query for the customer's
+    /// orders.
+    ORDER(Suite.APPLICATIONS),
+    /// `ADD n 1` on one tiny item.
+    ADD(Suite.SMALL_ITEMS, Shape.TINY),
+    /// A transaction of two such updates, always in two partitions.
+    ADD_TWO_PARTITIONS(Suite.SMALL_ITEMS, Shape.TINY),
+    /// Puts, or `ADD n 1`, on items of one shape. The same holds for the rest.
+    PUT_SMALL_DOCUMENT(Suite.SMALL_ITEMS, Shape.SMALL_DOCUMENT),
+    PUT_SMALL_FLAT(Suite.SMALL_ITEMS, Shape.SMALL_FLAT),
+    ADD_SMALL_DOCUMENT(Suite.SMALL_ITEMS, Shape.SMALL_DOCUMENT),
+    ADD_SMALL_FLAT(Suite.SMALL_ITEMS, Shape.SMALL_FLAT),
+    PUT_LARGE_DOCUMENT(Suite.LARGE_ITEMS, Shape.LARGE_DOCUMENT),
+    PUT_LARGE_FLAT(Suite.LARGE_ITEMS, Shape.LARGE_FLAT),
+    ADD_LARGE_DOCUMENT(Suite.LARGE_ITEMS, Shape.LARGE_DOCUMENT),
+    ADD_LARGE_FLAT(Suite.LARGE_ITEMS, Shape.LARGE_FLAT);
+
+    /// A group of workloads that can warm up together. Large items come last, because their
+    /// compactions would slow whatever follows.
+    public enum Suite {
+        BASIC,
+        APPLICATIONS,
+        SMALL_ITEMS,
+        LARGE_ITEMS
+    }
+
+    /// More would only queue, for longer than a round may last.
+    private static final int LARGE_ITEM_CALLERS_MAX = 8;
 
     private final Feature feature;
+    private final Suite suite;
+    private final Shape shape;
 
     Workload() {
         this(Feature.NONE);
     }
 
     Workload(Feature feature) {
+        this(feature, Suite.BASIC, Shape.TINY);
+    }
+
+    Workload(Suite suite) {
+        this(suite, Shape.TINY);
+    }
+
+    Workload(Suite suite, Shape shape) {
+        this(Feature.NONE, suite, shape);
+    }
+
+    Workload(Feature feature, Suite suite, Shape shape) {
         this.feature = feature;
+        this.suite = suite;
+        this.shape = shape;
+    }
+
+    public Suite suite() {
+        return suite;
+    }
+
+    /// Meaningful only in the suites of small and large items.
+    public Shape shape() {
+        return shape;
+    }
+
+    public int callers(int wanted) {
+        return suite == Suite.LARGE_ITEMS ? Math.min(wanted, LARGE_ITEM_CALLERS_MAX) : wanted;
     }
 
     /// The feature of the table that this workload uses.
