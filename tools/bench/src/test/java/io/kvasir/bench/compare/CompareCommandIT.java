@@ -2,10 +2,12 @@ package io.kvasir.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.bench.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +75,40 @@ class CompareCommandIT {
                         "kvasir-direct@two has 2 partitions");
         assertThat(Files.readString(picture)).startsWith("<svg").contains("kvasir-router");
         assertThat(directory.resolve("kvasir-bench")).doesNotExist();
+    }
+
+    @Test
+    void runsApplicationAndDocumentWorkloadsWithoutErrors() throws IOException {
+        List<String> workloads =
+                Arrays.stream(Workload.values())
+                        .filter(each -> each.suite() != Workload.Suite.BASIC)
+                        .map(Workload::word)
+                        .toList();
+
+        int status =
+                command.run(
+                        "bench",
+                        "compare",
+                        "--one-by-one",
+                        "--targets=kvasir-router",
+                        "--workload=" + String.join(",", workloads),
+                        "--concurrency=2",
+                        "--seconds=0.5",
+                        "--rounds=1",
+                        "--warm-up=0",
+                        "--items=20",
+                        "--collections=2",
+                        "--dir=" + directory,
+                        "--json");
+
+        assertThat(status).as(command.errors()).isZero();
+        assertThat(command.results())
+                .allSatisfy(result ->
+                        assertThat(result)
+                                .containsEntry("errors", "0")
+                                .doesNotContainEntry("operations", "0"))
+                .extracting(result -> result.get("workload"))
+                .containsExactlyElementsOf(workloads);
     }
 
     @Test

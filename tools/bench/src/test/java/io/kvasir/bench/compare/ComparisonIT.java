@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator.SplittableGenerator;
@@ -268,21 +269,55 @@ class ComparisonIT {
                 .containsExactly("splits 1", "whole 0", "splits 3");
     }
 
+    @Test
+    void oneByOneKeepsOtherResultsWhenServerDies() throws Exception {
+        Server dying = new Server("dying");
+        List<Target> targets =
+                List.of(
+                        new FakeTarget("dying", dying, servers),
+                        new FakeTarget("next", new Server("next"), servers));
+        var comparison =
+                new SequentialComparison(
+                        plan(2),
+                        1,
+                        new SplittableRandom(7),
+                        line -> {
+                            if (line.matches("dying +transact-4 .*")) {
+                                dying.process.close();
+                            }
+                        });
+
+        List<Result> results =
+                comparison.run(
+                        targets,
+                        (target, work) -> {
+                            work.run();
+                            target.stop();
+                        });
+
+        assertThat(comparison.hasFailed()).isTrue();
+        assertThat(results)
+                .extracting(each -> each.target() + " " + each.rounds().size())
+                .containsExactly("dying 1", "dying 1", "next 2", "next 2");
+    }
+
+    private static ComparisonPlan plan(int rounds) {
+        return new ComparisonPlan(
+                List.of(Workload.WRITE, Workload.TRANSACT_4),
+                List.of(2),
+                0,
+                new Dataset(10, 10, 0, 0),
+                Freshness.EVENTUAL,
+                TURN.multipliedBy(2),
+                rounds,
+                0);
+    }
+
     private static List<Result> compare(
             List<Target> targets, Schedule schedule, int rounds, List<String> progress)
             throws Exception {
-        ComparisonPlan plan =
-                new ComparisonPlan(
-                        List.of(Workload.WRITE, Workload.TRANSACT_4),
-                        List.of(2),
-                        0,
-                        new Dataset(10, 10, 0, 0),
-                        Freshness.EVENTUAL,
-                        TURN.multipliedBy(2),
-                        rounds,
-                        0);
         return new Comparison(
-                        plan,
+                        plan(rounds),
                         targets,
                         List.of(1, 3),
                         schedule,

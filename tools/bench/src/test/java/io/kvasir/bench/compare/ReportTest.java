@@ -22,6 +22,16 @@ import org.junit.jupiter.api.Test;
 
 class ReportTest {
     @Test
+    void medianIsMiddleRound() {
+        Result rounds =
+                result("kvasir", Workload.CART, 1, 900)
+                        .plus(result("kvasir", Workload.CART, 1, 10))
+                        .plus(result("kvasir", Workload.CART, 1, 50));
+
+        assertThat(rounds.median().total().operationsPerSecond()).isEqualTo(50);
+    }
+
+    @Test
     void comparesFirstMinuteAndEachPartitionCountWithBaseline() {
         Optional<FirstMinute> first = Optional.of(new FirstMinute(window(50), true));
         ResultTable table =

@@ -64,6 +64,18 @@ class MongoDbTargetIT {
         try (Store store = target.connect()) {
             SplittableRandom random = new SplittableRandom(1);
             for (Workload workload : Workload.values()) {
+                if (workload.suite() == Workload.Suite.APPLICATIONS) {
+                    store.applications()
+                            .orElseThrow()
+                            .load(
+                                    workload,
+                                    DATA,
+                                    (count, step) -> {
+                                        for (long i = 0; i < count; i++) {
+                                            step.run(i);
+                                        }
+                                    });
+                }
                 var operations = new OperationMix(workload, DATA, Freshness.STRONG, random);
                 if (workload != Workload.COUNTER && store.whyNot(workload).isEmpty()) {
                     for (int i = 0; i < 5; i++) {
