@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /// A run of one transaction step on all partitions that hold its parts.
 final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
@@ -69,6 +70,8 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
         for (int i = 0; i < parts.size(); i++) {
             pending.add(new Part(i, parts.get(i), step.whole()));
         }
+        // A coordinator starts this step before it acknowledges the commit.
+        ifCommitted(pending, execution.committed()::resolving);
         start(pending);
         return result;
     }
@@ -102,7 +105,7 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
     @Override
     protected Optional<Retry<Part>> settle(
             Partition partition, TransactResponse reply, List<Part> group) {
-        note(reply, group);
+        ifCommitted(group, execution.committed()::resolved);
         for (int i = 0; i < group.size(); i++) {
             end(
                     group.get(i),
@@ -115,15 +118,9 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
         return Optional.empty();
     }
 
-    /// Updates `CommittedItems` before the outcome is reported, so that later reads cannot miss an
-    /// acknowledged transaction.
-    private void note(TransactResponse reply, List<Part> group) {
-        if (reply.hasRecord()) {
-            execution.committed().learn(reply.getRecord());
-        }
+    private void ifCommitted(List<Part> group, BiConsumer<Bytes, ByteString> update) {
         if (step instanceof Step.Resolve resolve && resolve.commit()) {
-            ByteString attempt = resolve.transaction().getAttempt();
-            group.forEach(part -> execution.committed().resolved(part.key(), attempt));
+            group.forEach(part -> update.accept(part.key(), resolve.transaction().getAttempt()));
         }
     }
 
