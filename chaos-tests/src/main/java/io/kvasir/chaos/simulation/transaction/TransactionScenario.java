@@ -258,7 +258,7 @@ abstract class TransactionScenario extends ClusterScenario {
         return random;
     }
 
-    final boolean chance(double probability) {
+    boolean chance(double probability) {
         return random.nextDouble() < probability;
     }
 

@@ -182,6 +182,18 @@ class TransactionStepsTest {
     }
 
     @Test
+    void finishShrinksOnlyTheRecordOfADecidedAttempt() {
+        TransactionId id = id(1, "a");
+        var finish = new TransactionStep.Finish(List.of(id(2, "b"), id));
+        begin(id);
+        assertEquals(List.of(), evaluate(finish).mutations());
+        decide(id, true, new LockedKey(KEY, 1));
+        assertEquals(1, evaluate(finish).mutations().size());
+        assertEquals(List.of(), recorded(begin(id)).locks());
+        assertEquals(List.of(), evaluate(finish).mutations());
+    }
+
+    @Test
     void detectsTokenReuseWithDifferentItems() {
         execute(id(1, "a"), put("new", Optional.empty()));
         Bytes other = GlobalKey.of(new KeyspaceId(8), Bytes.utf8("other"), Bytes.EMPTY);

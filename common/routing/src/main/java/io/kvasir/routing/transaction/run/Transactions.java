@@ -10,6 +10,7 @@ import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.ReadOutcome;
 import io.kvasir.routing.execute.call.LockSettler;
+import io.kvasir.routing.execute.step.FinishBatcher;
 import io.kvasir.routing.execute.step.TransactionSteps;
 import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.routing.retry.Backoff;
@@ -44,6 +45,7 @@ public final class Transactions implements LockSettler {
     private final Execution execution;
     private final TransactionSteps steps;
     private final TransactionCoordinator coordinator;
+    private final FinishBatcher finishes;
     private final ProtocolRunner runner;
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
@@ -51,7 +53,8 @@ public final class Transactions implements LockSettler {
         this.execution = execution;
         this.steps = new TransactionSteps(execution);
         this.coordinator = new TransactionCoordinator(steps::areTogether, random);
-        this.runner = new ProtocolRunner(execution, steps, backoff, random);
+        this.finishes = new FinishBatcher(execution, steps);
+        this.runner = new ProtocolRunner(execution, steps, finishes, backoff, random);
     }
 
     public CompletableFuture<TransactionOutcome> write(Transaction transaction, Deadline deadline) {
@@ -85,6 +88,11 @@ public final class Transactions implements LockSettler {
                 ? CompletableFuture.completedFuture(before)
                 : runner.run(TransactionRecovery.settle(lock.getTransaction(), key(lock)), deadline)
                         .thenApply(one -> one == Settlement.HIDE_NOTHING ? before : one);
+    }
+
+    /// Sends the steps that wait for a batch, which recovery would otherwise have to repeat.
+    public void flush() {
+        finishes.flush();
     }
 
     /// Recovers transactions whose coordinators left locks or records behind. Does constant work if
