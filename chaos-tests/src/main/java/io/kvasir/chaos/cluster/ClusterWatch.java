@@ -12,6 +12,7 @@ import io.kvasir.proto.v1.ControlPlaneMember;
 import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.PartitionStatus;
 import io.kvasir.routing.DataPlane;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -180,15 +182,31 @@ public final class ClusterWatch implements AutoCloseable {
 
     /// Health's finding on a slow node, or the reason why it is unknown.
     public Optional<String> slowNode() {
+        return health(report -> reason(report, "node-slow"));
+    }
+
+    /// Waits until a check of the health report finds no problem.
+    ///
+    /// @return the remaining problem on timeout
+    public Optional<String> awaitHealth(
+            long millisMax, Function<HealthReport, Optional<String>> check) {
+        return await(millisMax, () -> health(check));
+    }
+
+    /// The reason of a report's first problem with a code.
+    public static Optional<String> reason(HealthReport report, String code) {
+        return report.getProblemsList().stream()
+                .filter(problem -> problem.getCode().equals(code))
+                .map(HealthProblem::getReason)
+                .findFirst();
+    }
+
+    private Optional<String> health(Function<HealthReport, Optional<String>> check) {
         try {
-            return command(
+            return check.apply(
+                    command(
                             MaintenanceGrpc.getCheckHealthMethod(),
-                            CheckHealthRequest.getDefaultInstance())
-                    .getProblemsList()
-                    .stream()
-                    .filter(problem -> problem.getCode().equals("node-slow"))
-                    .map(HealthProblem::getReason)
-                    .findFirst();
+                            CheckHealthRequest.getDefaultInstance()));
         } catch (RequestFailedException e) {
             return Optional.of("the health check failed: " + e.getMessage());
         }

@@ -283,6 +283,9 @@ public final class VerifyRun {
             if (features.isPresent()) {
                 features.get().check(recorder, watch);
             }
+            if (lacks.isEmpty()) {
+                lacks = cluster.flatMap(own -> RouterHealthCheck.run(own, watch, faults()));
+            }
             log.accept("final reads finished; running the checkers");
             Checkers.Evidence evidence = evidence(read, replicas, lacks);
             Verdicts judgement = Checkers.judge(evidence);
