@@ -38,6 +38,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance_name }} restarts repeatedly."
           runbook_url: docs/MONITORING.md#kvasirserverrestarting
+      - alert: KvasirRouterDown
+        expr: max by (job, namespace) (kvasir_cluster_warnings{job=~".*kvasir.*", code="router-down"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A router has crashed, or is cut off from the control planes."
+          runbook_url: docs/MONITORING.md#kvasirrouterdown
+      - alert: KvasirServersDiffer
+        expr: max by (job, namespace, code) (kvasir_cluster_warnings{job=~".*kvasir.*", code=~"users-differ|settings-differ"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Servers are configured differently: {{ $labels.code }}."
+          runbook_url: docs/MONITORING.md#kvasirserversdiffer
       - alert: KvasirRouterMapStale
         expr: kvasir_map_watching{job=~".*kvasir.*"} == 0
         for: 5m

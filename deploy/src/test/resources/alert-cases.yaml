@@ -31,3 +31,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="KvasirRequestsFailing"}', value: 1}
           - {labels: '{alertname="KvasirNoControlPlaneLeader"}', value: 1}
+  - name: warnings outlast a change of the leader, and a rolling change fires nothing
+    interval: 1m
+    input_series:
+      - {series: 'kvasir_cluster_warnings{job="kvasir", instance="a", code="users-differ"}', values: 1+0x9 0+0x9}
+      - {series: 'kvasir_cluster_warnings{job="kvasir", instance="b", code="users-differ"}', values: 0+0x9 1+0x9}
+      - {series: 'kvasir_cluster_warnings{job="kvasir", instance="b", code="settings-differ"}', values: 0+0x9 1+0x9}
+      - {series: 'kvasir_cluster_warnings{job="kvasir", instance="b", code="router-down"}', values: 0+0x9 1+0x9}
+      - {series: 'kvasir_control_leading{job="kvasir"}', values: 1+0x19}
+    promql_expr_test:
+      - eval_time: 16m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="KvasirRouterDown"}', value: 1}
+          - {labels: '{alertname="KvasirServersDiffer"}', value: 1}

@@ -56,7 +56,7 @@ export function overviewPage(page) {
 
 function problem({ verdict, reason, nextStep }) {
   const withCode = (text) => text.split('`').map((part, i) => (i % 2 ? h('code', {}, part) : part));
-  return h('li', { class: `notice ${tone(verdict)}` }, h('strong', {}, withCode(reason)), h('p', {}, 'Next step: ', withCode(nextStep)));
+  return h('li', { class: `notice ${reason.startsWith('warning') ? 'warn' : tone(verdict)}` }, h('strong', {}, withCode(reason)), h('p', {}, 'Next step: ', withCode(nextStep)));
 }
 
 function tiles(cluster) {
