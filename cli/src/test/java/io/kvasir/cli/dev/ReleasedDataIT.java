@@ -1,6 +1,7 @@
 package io.kvasir.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -25,6 +26,7 @@ import io.kvasir.node.app.NodeConfig;
 import io.kvasir.node.app.StorageNode;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.port.LoopbackPorts;
+import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -40,6 +42,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
@@ -174,6 +177,7 @@ class ReleasedDataIT {
         unpack(version);
         LocalCluster cluster = movedHere();
         setClocks(AFTER_RELEASE);
+        cluster.servers(ServerProcess.Role.CONTROL_PLANE).forEach(this::assertRejectsAnotherId);
         StorageNode.Hooks hooks =
                 StorageNode.Hooks.NONE.withWallClock(() -> Instant.now().plus(clockOffset));
         Server<NodeConfig> node =
@@ -195,6 +199,24 @@ class ReleasedDataIT {
             cluster.servers().forEach(server -> server.awaitServing(READY_TIMEOUT));
             check.run(client, dynamoDb);
         }
+    }
+
+    private void assertRejectsAnotherId(ServerProcess controlPlane) {
+        Map<String, String> flags =
+                Map.of(
+                        "id",
+                        "other",
+                        "data",
+                        controlPlane.data().toString(),
+                        "grpc-port",
+                        "0",
+                        "raft-port",
+                        "0",
+                        "http-port",
+                        "0");
+        Settings settings = Settings.load(Optional.empty(), Map.of(), flags);
+        assertThatThrownBy(() -> Server.CONTROL_PLANE.startWith(settings).close())
+                .hasMessageContaining("belongs to control plane " + controlPlane.setting("id"));
     }
 
     private void assertTablesAndBackupsAreUnchanged(KvasirClient client, DynamoDbCalls dynamoDb)

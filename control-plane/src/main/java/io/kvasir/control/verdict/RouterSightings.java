@@ -25,7 +25,16 @@ public final class RouterSightings {
 
     static final int ROUTERS_MAX = 1_000;
 
-    private record Key(String id, String address) {}
+    private record Key(String id, String address) {
+        /// The default id identifies no router.
+        boolean mayBe(Key other) {
+            return id.equals(other.id) && (!id.equals("router") || host().equals(other.host()));
+        }
+
+        private String host() {
+            return address.substring(0, address.lastIndexOf(':') + 1);
+        }
+    }
 
     private record Contact(long atNanos, boolean expected) {}
 
@@ -38,7 +47,7 @@ public final class RouterSightings {
         if (!contacts.containsKey(key)) {
             // It may have restarted at another address. A namesake that still runs reports again.
             contacts.entrySet().stream()
-                    .filter(each -> each.getKey().id.equals(key.id) && each.getValue().expected)
+                    .filter(each -> each.getKey().mayBe(key) && each.getValue().expected)
                     .map(Map.Entry::getKey)
                     .findFirst()
                     .ifPresent(former -> contacts.putLast(former, new Contact(nowNanos, false)));

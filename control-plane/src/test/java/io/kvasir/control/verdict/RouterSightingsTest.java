@@ -50,6 +50,13 @@ class RouterSightingsTest {
     }
 
     @Test
+    void aRouterWithTheDefaultIdReplacesNoneOnAnotherHost() {
+        leader.record(at("a:1").toBuilder().setId("router").build(), true, 0);
+        leader.record(at("b:1").toBuilder().setId("router").build(), true, 60 * SECOND);
+        assertThat(down(60)).contains("a:1");
+    }
+
+    @Test
     void isBounded() {
         for (int port = 0; port <= RouterSightings.ROUTERS_MAX; port++) {
             leader.record(at("h:" + port), true, 0);

@@ -17,7 +17,7 @@ final class SharedSettings {
         DynamoDbConfig dynamodb = config.dynamodb();
         own.share(
                         "archives",
-                        config.jobs().archives().stream().map(ProcessRecord::redacted).toList())
+                        config.jobs().archives().stream().map(SharedSettings::archive).toList())
                 .share("audit", config.security().audit())
                 .share("dynamodb-account", dynamodb.account())
                 .share(
@@ -29,5 +29,20 @@ final class SharedSettings {
                 .share("strict-arns", dynamodb.strictArns())
                 .share("strong-index-reads", config.strongIndexReads())
                 .share("users", config.security().users().isPresent());
+    }
+
+    /// The name and store of a valid archive, and whether it is encrypted. The other options may
+    /// depend on the machine.
+    static String archive(String setting) {
+        String[] parts = setting.split("\\?", 2);
+        Set<String> options = new TreeSet<>();
+        for (String option : (parts.length == 2 ? parts[1] : "").split("&", -1)) {
+            if (option.startsWith("key-file=")) {
+                options.add("encrypted");
+            } else if (option.startsWith("endpoint=") || option.startsWith("region=")) {
+                options.add(ProcessRecord.redacted(option));
+            }
+        }
+        return parts[0] + options;
     }
 }

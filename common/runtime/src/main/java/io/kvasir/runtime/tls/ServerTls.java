@@ -91,7 +91,8 @@ public final class ServerTls implements AutoCloseable {
             TlsConfig config, Role role, String host, MeterRegistry registry) {
         ServerTls tls = new ServerTls(config, role, registry);
         tls.bindMetrics();
-        tls.keepNames(List.of(host));
+        // A router's clients may use any name, such as that of a load balancer.
+        tls.keepNames(role == Role.MEMBER ? List.of(host) : List.of());
         warning(config, role, host).ifPresent(LOG::warn);
         return tls;
     }
@@ -107,9 +108,16 @@ public final class ServerTls implements AutoCloseable {
                         || (config.clientMode() != TlsMode.OFF && forClients.isEmpty());
         Stream.concat(own.filter(_ -> servesOwn).stream(), forClients.stream())
                 .forEach(material ->
-                        material.checkRenewals((current, next) ->
-                                CertificateNames.of(current)
-                                        .objectionTo(CertificateNames.of(next), hosts)));
+                        material.checkRenewals(
+                                (current, next) -> objection(current, next, hosts, Instant.now())));
+    }
+
+    /// An expired certificate serves nobody, so any other is better.
+    static Optional<String> objection(
+            X509Certificate current, X509Certificate next, List<String> hosts, Instant now) {
+        return now.isAfter(current.getNotAfter().toInstant())
+                ? Optional.empty()
+                : CertificateNames.of(current).objectionTo(CertificateNames.of(next), hosts);
     }
 
     static Optional<String> warning(TlsConfig config, Role role, String host) {
@@ -203,9 +211,7 @@ public final class ServerTls implements AutoCloseable {
                 .putSettings("client-tls", config.clientMode().text());
         own.ifPresent(material -> {
             checkFiles(check, "tls-certificate", material, now);
-            check.setExpired(
-                    mode().dialsTls()
-                            && material.certificateExpiry().filter(now::isAfter).isPresent());
+
             if (config.files().authority().isPresent()) {
                 checkExpiry(
                         check,
@@ -216,6 +222,13 @@ public final class ServerTls implements AutoCloseable {
         });
         forClients.ifPresent(
                 material -> checkFiles(check, "client-tls-certificate", material, now));
+        Optional<TlsMaterial> forServers = own.filter(_ -> mode().dialsTls());
+        Optional<TlsMaterial> served =
+                forClients.or(() -> own).filter(_ -> config.clientMode() != TlsMode.OFF);
+        check.setExpired(
+                Stream.concat(forServers.stream(), served.stream())
+                        .flatMap(material -> material.certificateExpiry().stream())
+                        .anyMatch(now::isAfter));
     }
 
     private static void checkFiles(

@@ -261,6 +261,9 @@ class ServerTlsTest {
 
         assertThat(material.chain().equals(first)).isEqualTo(!accepted);
         assertThat(checkIn(0).getRejectedFilesList()).hasSize(accepted ? 0 : 1);
+        var next = load(own).chain().getFirst();
+        assertThat(ServerTls.objection(first.getFirst(), next, List.of(host), Instant.MAX))
+                .isEmpty();
     }
 
     @Test
@@ -276,6 +279,36 @@ class ServerTlsTest {
         tls.material().orElseThrow().reload();
         assertThat(checkIn(6).getExpiringMap()).isEmpty();
         assertThat(checkIn(8).getExpiringMap()).containsOnlyKeys("tls-certificate");
+    }
+
+    @Test
+    void reportsTheExpiryOfACertificateThatServesOnlyClients() {
+        start(Role.ROUTER, "client-tls", "require");
+        assertThat(checkIn(366).getExpired()).isTrue();
+    }
+
+    @Test
+    void aRouterMayDropTheAddressThatItBinds() {
+        authority.issue("own", "router", List.of(HOST, "a.test"));
+        TlsConfig both =
+                new TlsConfig(
+                        TlsMode.REQUIRE,
+                        TlsMode.OFF,
+                        TlsMode.REQUIRE,
+                        config("tls", "require").files(),
+                        TlsFiles.NONE);
+        TlsMaterial material =
+                opened.add(ServerTls.start(both, Role.ROUTER, HOST, registry))
+                        .material()
+                        .orElseThrow();
+
+        authority.issue("own", "router", List.of("a.test"));
+        material.reload();
+        assertThat(material.isStale()).isFalse();
+
+        authority.issue("own", "router", List.of("b.test"));
+        material.reload();
+        assertThat(material.isStale()).isTrue();
     }
 
     private SelfCheck checkIn(int days) {
