@@ -66,6 +66,7 @@ public final class Workload implements AutoCloseable {
     private final BackupClient backups;
     private final ThrottleClient throttled;
     private final CollectionClient collections;
+    private final DocumentClient documents;
     private final DataSetClient dataSet;
     private final TtlClient expiring;
     private final IndexClient indexed;
@@ -119,6 +120,12 @@ public final class Workload implements AutoCloseable {
         this.collections =
                 new CollectionClient(
                         collectionTable, connect(TIMEOUT), random("collections"), recorder);
+        this.documents =
+                new DocumentClient(
+                        plan.prefix() + "documents",
+                        connect(TIMEOUT),
+                        random("documents"),
+                        recorder);
         this.dataSet =
                 new DataSetClient(
                         dataTable,
@@ -170,6 +177,7 @@ public final class Workload implements AutoCloseable {
                         .filter(some -> !some.isEmpty())
                         .map(this::streamClient);
         create(collectionTable, CollectionClient.SCHEMA);
+        create(documents.table(), ItemPlace.SCHEMA);
         create(dataTable, ItemPlace.SCHEMA);
         create(cachedTable, CacheClients.SCHEMA);
         cached.open(client.get());
@@ -280,6 +288,7 @@ public final class Workload implements AutoCloseable {
         tables.forEach(client.get()::deleteTable);
         throttled.tables().forEach(client.get()::deleteTable);
         client.get().deleteTable(collectionTable);
+        client.get().deleteTable(documents.table());
         client.get().deleteTable(dataTable);
         client.get().deleteTable(cachedTable);
         if (isLatest) {
@@ -317,6 +326,7 @@ public final class Workload implements AutoCloseable {
         threads.start("hot-key", hot, new HotKeyClient(3000, shared, keys, hot, recorder));
         threads.start("bank", seed.random("bank pauses"), bank);
         threads.start("throttles", seed.random("throttle pauses"), throttled);
+        threads.start("documents", seed.random("document pauses"), documents);
         threads.start("data", seed.random("data pauses"), dataSet);
         threads.start("collections", seed.random("collection pauses"), collections);
         List<ClientStep> caching = cached.steps(seed::random);
@@ -435,6 +445,9 @@ public final class Workload implements AutoCloseable {
         if (!isRead(attempts, dataSet::readAll)) {
             unread.put("data-set", "the data set could not be read at the end");
         }
+        if (!isRead(attempts, documents::read)) {
+            unread.put(DocumentClient.CHECKER, "the document could not be read at the end");
+        }
         for (String collection : collections.all()) {
             if (!isRead(attempts, () -> collections.read(collection))) {
                 unread.put("page-completeness", collection + " could not be read at the end");
@@ -471,7 +484,7 @@ public final class Workload implements AutoCloseable {
             trigger.orElseThrow().finish(changes.get());
         }
         List<String> counted = new ArrayList<>(tables);
-        counted.addAll(List.of(collectionTable, dataTable));
+        counted.addAll(List.of(collectionTable, dataTable, documents.table()));
         for (String table : counted) {
             if (!sizes.read(table)) {
                 unread.put("counts", table + " could not be read at the end");
@@ -519,6 +532,7 @@ public final class Workload implements AutoCloseable {
         backups.close();
         bulk.ifPresent(BulkClient::close);
         collections.close();
+        documents.close();
         dataSet.close();
         expiring.close();
         indexed.close();
