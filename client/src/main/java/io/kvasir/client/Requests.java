@@ -11,6 +11,7 @@ import io.kvasir.model.table.StreamSettings;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.OpaqueItems;
 import io.kvasir.proto.StreamCodec;
 import io.kvasir.proto.v1.AttributeValue;
 import io.kvasir.proto.v1.CreateTableRequest;
@@ -56,7 +57,7 @@ final class Requests {
         WriteSettings write = request.write();
         return PutItemRequest.newBuilder()
                 .setTable(request.table())
-                .setItem(ItemCodec.toWire(request.item()))
+                .setItem(OpaqueItems.of(request.item()))
                 .setConditionExpression(write.condition().text())
                 .putAllExpressionAttributeNames(names(write.condition()))
                 .putAllExpressionAttributeValues(values(write.condition()))

@@ -3,14 +3,16 @@ package io.kvasir.client.transport;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Deadline;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
+import io.kvasir.proto.internal.v1.RawExchangeReplies;
+import io.kvasir.proto.internal.v1.RawExchangeReply;
 import io.kvasir.proto.v1.DataGrpc;
-import io.kvasir.proto.v1.ExchangeReplies;
-import io.kvasir.proto.v1.ExchangeReply;
 import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.proto.v1.ExchangeRequests;
 import java.util.ArrayDeque;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// One streaming call of `kvasir.v1.Data.Exchange`, which multiplexes requests. Queued requests are
 /// batched into one message, and each gets its own response. It cannot be reused after the call
 /// ends.
-final class Exchange implements ClientResponseObserver<ExchangeRequests, ExchangeReplies> {
+final class Exchange implements ClientResponseObserver<ExchangeRequests, RawExchangeReplies> {
     /// The queues only grow this long if the router stops reading. Above it there is a reserve of
     /// the same size, for tables with few queued requests.
     static final int WAITING_MAX = 4096;
@@ -44,9 +46,16 @@ final class Exchange implements ClientResponseObserver<ExchangeRequests, Exchang
     /// The maximum delay between a request's deadline and its failure.
     private static final long SWEEP_MILLIS = 20;
 
+    /// The method with a response type that leaves items encoded.
+    private static final MethodDescriptor<ExchangeRequests, RawExchangeReplies> METHOD =
+            DataGrpc.getExchangeMethod().toBuilder(
+                            DataGrpc.getExchangeMethod().getRequestMarshaller(),
+                            ProtoUtils.marshaller(RawExchangeReplies.getDefaultInstance()))
+                    .build();
+
     /// The callback for a request's outcome. It is called once and must not block.
     interface Callback {
-        void replied(ExchangeReply reply);
+        void replied(RawExchangeReply reply);
 
         /// @param sent false only if the request certainly never left this process
         void failed(StatusRuntimeException status, boolean sent);
@@ -94,8 +103,7 @@ final class Exchange implements ClientResponseObserver<ExchangeRequests, Exchang
         Exchange exchange = new Exchange(threads, timer, onClosing);
         var unused =
                 ClientCalls.asyncBidiStreamingCall(
-                        channel.newCall(DataGrpc.getExchangeMethod(), CallOptions.DEFAULT),
-                        exchange);
+                        channel.newCall(METHOD, CallOptions.DEFAULT), exchange);
         return exchange;
     }
 
@@ -209,10 +217,10 @@ final class Exchange implements ClientResponseObserver<ExchangeRequests, Exchang
     }
 
     @Override
-    public void onNext(ExchangeReplies replies) {
+    public void onNext(RawExchangeReplies replies) {
         List<Request> responded = new ArrayList<>(replies.getRepliesCount());
         synchronized (this) {
-            for (ExchangeReply reply : replies.getRepliesList()) {
+            for (RawExchangeReply reply : replies.getRepliesList()) {
                 responded.add(inFlight.remove(reply.getId()));
             }
             closing |= replies.getClosing();

@@ -8,12 +8,13 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.MessageLimits;
+import io.kvasir.proto.internal.v1.RawExchangeReply;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.ErrorDetail;
-import io.kvasir.proto.v1.ExchangeReply;
 import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.proto.v1.ExecuteStatementResponse;
 import io.kvasir.proto.v1.ExecuteTransactionResponse;
@@ -149,14 +150,14 @@ final class RouterEndpoint {
         Exchange.Callback callback =
                 new Exchange.Callback() {
                     @Override
-                    public void replied(ExchangeReply reply) {
+                    public void replied(RawExchangeReply reply) {
                         if (message.hasTransactWrite()
                                 && reply.hasError()
                                 && Errors.fromWire(reply.getError()).code()
                                         == ErrorCode.UNSUPPORTED) {
                             fallBack(lacksTransactions);
                         } else {
-                            result.complete(result(reply));
+                            result.complete(readable(reply));
                         }
                     }
 
@@ -247,12 +248,22 @@ final class RouterEndpoint {
                 : message;
     }
 
+    private static <R> CallResult<R> readable(RawExchangeReply reply) {
+        try {
+            return result(reply);
+        } catch (InvalidArgumentException malformed) {
+            return new CallResult.Failed<>(
+                    Status.INTERNAL.withDescription(malformed.getMessage()).asRuntimeException(),
+                    true);
+        }
+    }
+
     @SuppressWarnings("unchecked") // The protocol pairs each method with its response type.
-    private static <R> CallResult<R> result(ExchangeReply reply) {
+    private static <R> CallResult<R> result(RawExchangeReply reply) {
         return switch (reply.getReplyCase()) {
-            case ITEM -> new CallResult.Responded<>((R) reply.getItem());
-            case WRITE -> new CallResult.Responded<>((R) reply.getWrite());
-            case PAGE -> new CallResult.Responded<>((R) reply.getPage());
+            case ITEM -> new CallResult.Responded<>((R) RawReplies.opaque(reply.getItem()));
+            case WRITE -> new CallResult.Responded<>((R) RawReplies.opaque(reply.getWrite()));
+            case PAGE -> new CallResult.Responded<>((R) RawReplies.opaque(reply.getPage()));
             case TRANSACTION -> new CallResult.Responded<>((R) reply.getTransaction());
             case ERROR -> failed(reply.getError());
             case REPLY_NOT_SET ->

@@ -42,7 +42,9 @@ public final class ItemCodec {
     /// @throws InvalidArgumentException if a value is unset, a number is invalid, or a set is empty
     ///   or has duplicates
     public static Item fromWire(io.kvasir.proto.v1.Item wire) {
-        return new Item(fromWire(wire.getAttributesMap()));
+        return OpaqueItems.isOpaque(wire)
+                ? fromBytes(wire.toByteString())
+                : new Item(fromWire(wire.getAttributesMap()));
     }
 
     /// @throws InvalidArgumentException if the item is malformed
@@ -60,7 +62,9 @@ public final class ItemCodec {
         try {
             return fromWire(io.kvasir.proto.v1.Item.parseFrom(item.array()));
         } catch (InvalidProtocolBufferException e) {
-            throw new InvalidArgumentException("Not an item: " + e.getMessage());
+            throw String.valueOf(e.getMessage()).contains("levels of nesting")
+                    ? ItemValidator.nestedTooDeep()
+                    : new InvalidArgumentException("Not an item: " + e.getMessage());
         }
     }
 

@@ -14,6 +14,7 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.MessageLimits;
+import io.kvasir.proto.OpaqueItems;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
 import io.kvasir.proto.internal.v1.RawExchangeReply;
 import io.kvasir.proto.internal.v1.RawExchangeRequests;
@@ -180,7 +181,7 @@ final class Exchanges {
         private void start(ByteString bytes) {
             ExchangeRequest request;
             try {
-                request = ExchangeRequest.parseFrom(bytes);
+                request = OpaqueItems.parseRequest(bytes);
             } catch (InvalidProtocolBufferException e) {
                 done(
                         RawExchangeReply.newBuilder()

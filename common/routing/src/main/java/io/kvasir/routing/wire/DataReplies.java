@@ -1,9 +1,9 @@
 package io.kvasir.routing.wire;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.OpaqueItems;
 import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.internal.v1.RawBatchGetItemResponse;
 import io.kvasir.proto.internal.v1.RawGetItemResponse;
@@ -34,7 +34,7 @@ import io.kvasir.routing.request.SearchReply;
 import io.kvasir.routing.request.WriteReply;
 
 /// An encoder of `kvasir.v1.Data` responses. `of` keeps items as bytes, for the wire; `parsed`
-/// decodes them for readers in this process.
+/// wraps them as [OpaqueItems] for readers in this process.
 public final class DataReplies {
     private DataReplies() {}
 
@@ -144,11 +144,7 @@ public final class DataReplies {
     }
 
     static Item item(EncodedItem item) {
-        try {
-            return Item.parseFrom(item.bytes());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a stored item cannot be read", e);
-        }
+        return OpaqueItems.of(item.bytes());
     }
 
     private static KeysOfTable keys(BatchGet.KeysOfTable keys) {

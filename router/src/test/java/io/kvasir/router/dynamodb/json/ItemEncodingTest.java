@@ -22,10 +22,12 @@ import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.Fingerprint;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.ItemComparison;
+import io.kvasir.proto.OpaqueItems;
 import io.kvasir.proto.PathSelection;
 import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.internal.v1.Put;
 import io.kvasir.proto.internal.v1.WriteOperation;
+import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.testkit.Seeds;
 import io.kvasir.testkit.ValueGenerator;
@@ -71,6 +73,7 @@ class ItemEncodingTest {
         ByteString bytes = ItemCodec.toBytes(item);
         assertThat(bytes.equals(ItemCodec.toWire(item).toByteString())).isTrue();
         assertThat(ItemCodec.fromBytes(bytes)).isEqualTo(item);
+        assertThat(OpaqueItems.of(item).toByteString().equals(bytes)).isTrue();
     }
 
     private static AttributeValue nested(AttributeValue value, int levels) {
@@ -89,6 +92,32 @@ class ItemEncodingTest {
         for (ByteString other :
                 List.of(item.substring(1), item.substring(0, 9), item.concat(item))) {
             assertThat(BackingArray.of(other).array()).isEqualTo(other.toByteArray());
+        }
+    }
+
+    @Test
+    void parsesRequestsLikeGeneratedButLeavesItemsEncoded() throws InvalidProtocolBufferException {
+        Item item = item(new Random(1)).with("pad", AttributeValue.of("x".repeat(3000)));
+        ExchangeRequest.Builder request = ExchangeRequest.newBuilder().setId(7).setTimeoutMs(8);
+        request.getPutItemBuilder()
+                .setTable("Things")
+                .setItem(ItemCodec.toWire(item))
+                .setClientRequestToken("t");
+        ByteString put = request.build().toByteString();
+        ByteString get = field(ExchangeRequest.GET_ITEM_FIELD_NUMBER, name("Things"));
+        ByteString more =
+                field(
+                        ExchangeRequest.PUT_ITEM_FIELD_NUMBER,
+                        field(2, ItemCodec.toBytes(Item.of("more", AttributeValue.of(1)))));
+
+        var opaque = OpaqueItems.parseRequest(put).getPutItem().getItem();
+
+        assertThat(opaque.getAttributesCount()).isZero();
+        assertThat(ItemCodec.fromWire(opaque)).isEqualTo(item);
+        for (ByteString bytes :
+                List.of(put, get, put.concat(get), get.concat(put), put.concat(more))) {
+            assertThat(OpaqueItems.parseRequest(bytes).toByteString())
+                    .isEqualTo(ExchangeRequest.parseFrom(bytes).toByteString());
         }
     }
 
@@ -228,6 +257,11 @@ class ItemEncodingTest {
         Bytes bytes = ItemCodec.fromWire(input);
         Object expected = outcome(() -> generated(input));
         assertThat(outcome(() -> ItemCodec.fromBytes(input))).hasToString(expected.toString());
+        Object opaque = outcome(() -> ItemCodec.fromWire(OpaqueItems.of(input)));
+        assertThat(opaque).hasSameClassAs(expected);
+        if (expected instanceof Item) {
+            assertThat(opaque).hasToString(expected.toString());
+        }
         // These skip parts of the input, so they need not notice every fault.
         var _ = outcome(() -> fingerprint(input));
         var _ = outcome(() -> json(input));
@@ -283,7 +317,9 @@ class ItemEncodingTest {
         try {
             return ItemCodec.fromWire(io.kvasir.proto.v1.Item.parseFrom(bytes.toByteArray()));
         } catch (InvalidProtocolBufferException e) {
-            throw new InvalidArgumentException("Not an item: " + e.getMessage());
+            throw String.valueOf(e.getMessage()).contains("levels of nesting")
+                    ? ItemValidator.nestedTooDeep()
+                    : new InvalidArgumentException("Not an item: " + e.getMessage());
         }
     }
 
