@@ -490,6 +490,7 @@ public final class StorageNode implements AutoCloseable {
                         replicas,
                         membership.cluster(),
                         reads,
+                        threads.elastic("write-decode-", CORES),
                         config.timing().stalenessMax(),
                         config.timing().electionMin(),
                         new RequestMetrics(registry),

@@ -35,15 +35,18 @@ import io.kvasir.proto.internal.v1.ReadLogResponse;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.proto.internal.v1.TransactAction;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
 import io.kvasir.proto.internal.v1.WatchLogsRequest;
 import io.kvasir.proto.internal.v1.WatchLogsResponse;
+import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -76,6 +79,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     private final Reads reads;
     private final Writes writes;
+    private final LargeWrites large;
     private final StepRequests transactions;
     private final Locks locks;
     private final FeedRequests feeds;
@@ -92,6 +96,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final Supplier<Executor> here;
     private final Supplier<Executor> later;
 
+    /// @param decoders starts writes that are too large for a network thread
     /// @param stalenessMax the default staleness bound of eventually consistent reads
     /// @param readyTimeout how long a request waits for a replica being created or a leader being
     ///   elected
@@ -104,6 +109,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             Replicas replicas,
             ClusterIdCheck cluster,
             DiskReads disk,
+            Executor decoders,
             Duration stalenessMax,
             Duration readyTimeout,
             RequestMetrics metrics,
@@ -121,6 +127,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.pacer = replicas.pacer();
         this.reads = new Reads(replicas, access, new Reader(expressions), capacity, disk);
         this.writes = new Writes(access, commands, capacity);
+        this.large = new LargeWrites(decoders, new MemoryLimit(LargeWrites.QUEUED_BYTES_MAX));
         this.transactions = new StepRequests(replicas, access, new Steps(commands), capacity);
         this.locks = new Locks(replicas);
         this.feeds = new FeedRequests(access, capacity);
@@ -176,7 +183,11 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     private CompletableFuture<WriteResponse> write(WriteRequest request, IncomingCall caller) {
         return slow.watch(
-                "write", request, request.getPartition(), caller, writes.write(request, caller));
+                "write",
+                request,
+                request.getPartition(),
+                caller,
+                large.start(request.getOperationsList(), () -> writes.write(request, caller)));
     }
 
     @Override
@@ -197,12 +208,14 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     private CompletableFuture<TransactResponse> transact(
             TransactRequest request, IncomingCall caller) {
+        List<WriteOperation> operations =
+                Steps.actionsOf(request).stream().map(TransactAction::getOperation).toList();
         return slow.watch(
                 "transact",
                 request,
                 request.getPartition(),
                 caller,
-                transactions.step(request, caller));
+                large.start(operations, () -> transactions.step(request, caller)));
     }
 
     @Override

@@ -248,6 +248,7 @@ public final class SimulatedNodes {
                 running,
                 agent.cluster(),
                 new DiskReads(Runnable::run, Runnable::run),
+                Runnable::run,
                 EVENTUAL_BOUND,
                 // Scenarios that call a service directly expect its response at once.
                 Duration.ZERO,
