@@ -6,6 +6,7 @@ import io.kvasir.bench.compare.CompareCommand;
 import io.kvasir.bench.compare.GrowthCommand;
 import io.kvasir.bench.compare.HotKeyCommand;
 import io.kvasir.bench.compare.LatencyCommand;
+import io.kvasir.bench.compare.NeighboursCommand;
 import io.kvasir.bench.compare.OverloadCommand;
 import io.kvasir.bench.compare.QueueBenchmark;
 import io.kvasir.bench.compare.RecoveryBenchmark;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Command;
             TablesBenchmark.class,
             ScaleBenchmark.class,
             OverloadCommand.class,
+            NeighboursCommand.class,
             HotKeyCommand.class,
             QueueBenchmark.class,
             CostCommand.class,
