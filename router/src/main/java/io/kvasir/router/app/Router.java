@@ -128,6 +128,7 @@ public final class Router implements AutoCloseable {
             ChangeStreams streams,
             RouterCache cache,
             RequestLimit limit,
+            MemoryLimit bodies,
             UnsentResponses unsent,
             RouterMetrics metrics,
             ExecutorService threads,
@@ -174,7 +175,8 @@ public final class Router implements AutoCloseable {
         NetworkThreads network = parts.add(NetworkThreads.start());
         RoutedNetwork routed = new RoutedNetwork(network, tls.credentials(), tracing);
         RoutingCore core = parts.add(RoutingCore.start(routing(config), metrics, routed));
-        RequestLimit limit = limit(config, network, metrics, slow);
+        MemoryLimit bodies = MemoryLimit.ofHeap(DynamoDbEndpoint.BODY_BYTES_MAX);
+        RequestLimit limit = limit(config, bodies, network, metrics, slow);
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
         JobServices jobs = new JobServices(config, core, cache, registry, parts);
@@ -193,6 +195,7 @@ public final class Router implements AutoCloseable {
                         ChangeStreams.of(core),
                         cache,
                         limit,
+                        bodies,
                         unsentResponses(metrics),
                         metrics,
                         threads,
@@ -234,7 +237,11 @@ public final class Router implements AutoCloseable {
     }
 
     private static RequestLimit limit(
-            RouterConfig config, NetworkThreads network, RouterMetrics metrics, SlowRequests slow) {
+            RouterConfig config,
+            MemoryLimit bodies,
+            NetworkThreads network,
+            RouterMetrics metrics,
+            SlowRequests slow) {
         FairWindows windows =
                 new FairWindows(config.queueDelayMax(), System::nanoTime, network::after);
         metrics.gauge(
@@ -242,8 +249,12 @@ public final class Router implements AutoCloseable {
                 "The requests that each table may have in flight; 0 if there is no limit",
                 windows::window);
         metrics.gauge(
+                "kvasir.requests.window.bytes",
+                "The bytes of similar large requests that may be in flight; 0 if there is no limit",
+                windows::windowBytes);
+        metrics.gauge(
                 "kvasir.requests.waiting", "Requests that wait for their window", windows::waiting);
-        return new RequestLimit(config.requestsMax(), windows, network::after, slow);
+        return new RequestLimit(config.requestsMax(), windows, bodies, network::after, slow);
     }
 
     private static RpcServer startGrpc(
@@ -413,7 +424,7 @@ public final class Router implements AutoCloseable {
         RouterConfig config = shared.config;
         TableArn arn = config.dynamodb().arn();
         Clock clock = Clock.systemUTC();
-        MemoryLimit bodies = MemoryLimit.ofHeap(DynamoDbEndpoint.BODY_BYTES_MAX);
+        MemoryLimit bodies = shared.bodies;
         DynamoDbEndpoint endpoint =
                 new DynamoDbEndpoint(
                         shared.operations(),

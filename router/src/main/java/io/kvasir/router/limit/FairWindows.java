@@ -1,8 +1,6 @@
 package io.kvasir.router.limit;
 
-import io.grpc.Context;
 import io.kvasir.model.batch.BatchScope;
-import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.TableName;
 import io.kvasir.routing.Caller;
@@ -12,7 +10,6 @@ import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.Query;
 import io.kvasir.routing.rpc.Timer;
 import io.kvasir.routing.rpc.Trampoline;
-import io.kvasir.runtime.trace.Trace;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A window on each table's requests in flight, which is small only while a busy table delays a
 /// light one (decision 48). Requests above the window wait in their table's queue, where they delay
-/// no other table. Thread-safe.
+/// no other table. Large requests first pass the [CostWindows]. Thread-safe.
 public final class FairWindows {
     static final int WINDOW_MIN = 16;
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -51,12 +49,10 @@ public final class FairWindows {
     /// Clients choose table names, so idle tables are forgotten above this count.
     private static final int TABLES_MAX = 16_384;
 
-    private static final CompletableFuture<Boolean> ADMITTED =
-            CompletableFuture.completedFuture(true);
-
     private final long toleratedNanos;
     private final LongSupplier nanos;
     private final Timer timer;
+    private final CostWindows costWindows;
     private final Map<TableName, Lane> lanes = new ConcurrentHashMap<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private volatile int window = UNLIMITED;
@@ -73,6 +69,7 @@ public final class FairWindows {
         this.toleratedNanos = tolerated.toNanos();
         this.nanos = nanos;
         this.timer = timer;
+        this.costWindows = new CostWindows(toleratedNanos, nanos, timer);
     }
 
     /// The requests that each table may have in flight; 0 if there is no limit.
@@ -80,23 +77,46 @@ public final class FairWindows {
         return window == UNLIMITED ? 0 : window;
     }
 
-    public int waiting() {
-        return lanes.values().stream().mapToInt(Lane::waiting).sum();
+    /// The bytes of similar large requests that may be in flight; 0 if there is no limit.
+    public int windowBytes() {
+        return costWindows.window();
     }
 
-    /// Starts a request once the busiest of its tables may have one more in flight.
+    public int waiting() {
+        return costWindows.waiting() + lanes.values().stream().mapToInt(Lane::waiting).sum();
+    }
+
+    /// Starts a request once it fits both its windows.
+    ///
+    /// @param mayWait whether the router can afford to hold large requests back
     <T> CompletableFuture<T> admit(
-            DataRequest<T> request, Caller caller, Supplier<CompletableFuture<T>> start) {
+            DataRequest<T> request,
+            Caller caller,
+            BooleanSupplier mayWait,
+            Supplier<CompletableFuture<T>> start) {
         List<TableName> tables = request.tables();
         if (toleratedNanos == 0 || tables.isEmpty()) {
             return start.get();
         }
+        return costWindows.admit(
+                tables.getFirst(),
+                request,
+                caller,
+                mayWait,
+                () -> admitTo(busiest(tables), request, caller, start));
+    }
+
+    private <T> CompletableFuture<T> admitTo(
+            Lane lane,
+            DataRequest<T> request,
+            Caller caller,
+            Supplier<CompletableFuture<T>> start) {
         schedule();
-        Lane lane = busiest(tables);
         return lane.enter(caller)
                 .thenCompose(_ -> {
                     long begun = nanos.getAsLong();
-                    return ADMITTED.thenCompose(_ -> start.get())
+                    return Waiter.ADMITTED
+                            .thenCompose(_ -> start.get())
                             .whenComplete((_, failure) ->
                                     lane.leave(request, nanos.getAsLong() - begun, failure == null)
                                             .forEach(Trampoline::run));
@@ -113,7 +133,7 @@ public final class FairWindows {
         }
         Waiter newest = longest.removeNewest(busiest(List.of(table)).waiting());
         return newest != null
-                && newest.admitted.completeExceptionally(rejection.apply(longest.table));
+                && newest.admitted().completeExceptionally(rejection.apply(longest.table));
     }
 
     private Lane busiest(List<TableName> tables) {
@@ -186,22 +206,6 @@ public final class FairWindows {
         }
     }
 
-    /// @param start completes `admitted` in the request's own context
-    private record Waiter(Caller caller, CompletableFuture<Boolean> admitted, Runnable start) {
-        boolean isAbandoned() {
-            return caller.deadline().isExpired() || caller.isGone().getAsBoolean();
-        }
-
-        void drop(TableName table) {
-            admitted.completeExceptionally(
-                    new RequestFailedException(
-                            ErrorCode.DEADLINE_EXCEEDED,
-                            "the request was not started: it waited too long behind other requests"
-                                    + " to table "
-                                    + table));
-        }
-    }
-
     /// The requests of one table. Its methods return the tasks that start or drop waiting requests,
     /// which must run outside its lock.
     private final class Lane {
@@ -229,12 +233,11 @@ public final class FairWindows {
             demandPeak = Math.max(demandPeak, demand() + 1);
             if (inFlight < window && waiting.isEmpty()) {
                 inFlightPeak = Math.max(inFlightPeak, ++inFlight);
-                return ADMITTED;
+                return Waiter.ADMITTED;
             }
-            CompletableFuture<Boolean> admitted = new CompletableFuture<>();
-            Runnable start = Context.current().wrap(Trace.continued(() -> admitted.complete(true)));
-            waiting.add(new Waiter(caller, admitted, start));
-            return admitted;
+            Waiter waiter = Waiter.of(caller);
+            waiting.add(waiter);
+            return waiter.admitted();
         }
 
         synchronized List<Runnable> leave(
@@ -262,7 +265,7 @@ public final class FairWindows {
                     tasks.add(() -> next.drop(table));
                 } else {
                     inFlightPeak = Math.max(inFlightPeak, ++inFlight);
-                    tasks.add(next.start);
+                    tasks.add(next.start());
                 }
             }
             return tasks;

@@ -10,12 +10,14 @@ import io.kvasir.routing.limit.Reserve;
 import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.rpc.Timer;
 import io.kvasir.runtime.diagnostics.SlowRequests;
+import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// A limit on the requests that a router holds, in flight or waiting. Excess requests are rejected
@@ -42,6 +44,7 @@ public final class RequestLimit {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final FairWindows windows;
     private final Timer timer;
+    private final BooleanSupplier mayWait;
     private final SlowRequests slow;
     private final Queue<CompletableFuture<Boolean>> paused = new ConcurrentLinkedQueue<>();
     private volatile boolean isStalled;
@@ -51,17 +54,21 @@ public final class RequestLimit {
         this(
                 max,
                 new FairWindows(Duration.ZERO, () -> 0, (_, _) -> {}),
+                new MemoryLimit(0),
                 (_, task) -> task.run(),
                 SlowRequests.OFF);
     }
 
-    public RequestLimit(int max, FairWindows windows, Timer timer, SlowRequests slow) {
+    /// @param bodies the memory of large HTTP requests, which they also occupy while they wait
+    public RequestLimit(
+            int max, FairWindows windows, MemoryLimit bodies, Timer timer, SlowRequests slow) {
         this.slow = slow;
         this.max = max;
         this.crowded = max - max / 8;
         this.reserve = new Reserve<>(max);
         this.windows = windows;
         this.timer = timer;
+        this.mayWait = () -> inFlight.get() < max / 4 && bodies.bytes() < bodies.bytesMax() / 4;
     }
 
     /// @throws RequestFailedException if the reserve is used up too; otherwise `leave` must follow
@@ -127,8 +134,9 @@ public final class RequestLimit {
     <T> CompletableFuture<T> admit(
             DataRequest<T> request, Caller caller, Supplier<CompletableFuture<T>> start) {
         int count = inFlight.get();
+
         if (!reserve.isTracked(count)) {
-            return windows.admit(request, caller, start);
+            return windows.admit(request, caller, mayWait, start);
         }
         List<TableName> names = request.tables();
         for (int i = 0; i < names.size(); i++) {
@@ -142,7 +150,7 @@ public final class RequestLimit {
                 return CompletableFuture.failedFuture(throttled(name.value()));
             }
         }
-        return windows.admit(request, caller, start)
+        return windows.admit(request, caller, mayWait, start)
                 .whenComplete((_, _) -> names.forEach(reserve::release));
     }
 

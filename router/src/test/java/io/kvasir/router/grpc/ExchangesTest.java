@@ -29,6 +29,7 @@ import io.kvasir.routing.request.GetReply;
 import io.kvasir.routing.request.ReplyInfo;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.http.Metrics;
+import io.kvasir.runtime.limit.MemoryLimit;
 import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.tls.PortTls;
 import java.lang.reflect.Proxy;
@@ -78,6 +79,7 @@ class ExchangesTest {
             new RequestLimit(
                     LIMIT,
                     new FairWindows(Duration.ZERO, () -> 0, (_, _) -> {}),
+                    new MemoryLimit(0),
                     (_, _) -> {},
                     SlowRequests.OFF);
     private final DataService service =

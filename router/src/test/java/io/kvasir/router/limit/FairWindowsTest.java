@@ -1,8 +1,8 @@
 package io.kvasir.router.limit;
 
+import static io.kvasir.router.limit.VirtualTime.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Deadline;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
@@ -14,14 +14,12 @@ import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.WriteOptions;
 import io.kvasir.runtime.diagnostics.SlowRequests;
+import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,22 +30,10 @@ class FairWindowsTest {
     private static final int CAPACITY_PER_SECOND = 10_000;
     private static final int REQUESTS_MAX = 8192;
 
-    private record Event(long atNanos, long order, Runnable task) {}
-
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(
-                    Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
+    private final VirtualTime time = new VirtualTime();
     private final SplittableRandom random = new SplittableRandom(7);
     private final List<Client> clients = new ArrayList<>();
-    private final Deadline.Ticker ticker =
-            new Deadline.Ticker() {
-                @Override
-                public long nanoTime() {
-                    return nowNanos;
-                }
-            };
-    private long nowNanos;
-    private long order;
+
     private long serverFreeNanos;
     private FairWindows windows;
     private RequestLimit limit;
@@ -57,31 +43,15 @@ class FairWindowsTest {
     }
 
     private void tolerate(Duration delay) {
-        windows = new FairWindows(delay, () -> nowNanos, this::after);
-        limit = new RequestLimit(REQUESTS_MAX, windows, this::after, SlowRequests.OFF);
-    }
-
-    private void after(long nanos, Runnable task) {
-        events.add(new Event(nowNanos + nanos, order++, task));
-    }
-
-    private void run(double seconds) {
-        long end = nowNanos + nanos(1000 * seconds);
-        while (!events.isEmpty() && events.peek().atNanos <= end) {
-            Event next = events.remove();
-            nowNanos = next.atNanos;
-            next.task.run();
-        }
-        nowNanos = end;
+        windows = new FairWindows(delay, time::nanoTime, time);
+        limit =
+                new RequestLimit(
+                        REQUESTS_MAX, windows, new MemoryLimit(1 << 30), time, SlowRequests.OFF);
     }
 
     private void measure(int seconds) {
         clients.forEach(Client::reset);
-        run(seconds);
-    }
-
-    private static long nanos(double millis) {
-        return (long) (millis * 1e6);
+        time.run(seconds);
     }
 
     private final class Client {
@@ -108,39 +78,36 @@ class FairWindowsTest {
         /// Starts callers that each wait for their response.
         Client keepInFlight(int callers) {
             for (int i = 0; i < callers; i++) {
-                after(nanos(random.nextDouble(2)), this::loop);
+                time.after(nanos(random.nextDouble(2)), this::loop);
             }
             return this;
         }
 
         private void loop() {
             if (!isStopped) {
-                send(() -> after(nanos(0.01), this::loop));
+                send(() -> time.after(nanos(0.01), this::loop));
             }
         }
 
         Client offer(double perSecond) {
             if (!isStopped) {
                 send(() -> {});
-                after(nanos(random.nextExponential() * 1000 / perSecond), () -> offer(perSecond));
+                time.after(
+                        nanos(random.nextExponential() * 1000 / perSecond), () -> offer(perSecond));
             }
             return this;
         }
 
         void send(Runnable next) {
-            long begun = nowNanos;
-            Caller caller =
-                    Caller.anonymous(
-                                    "test",
-                                    Deadline.after(timeoutMs, TimeUnit.MILLISECONDS, ticker))
-                            .goneWhen(() -> isGone);
+            long begun = time.nanoTime();
+            Caller caller = time.caller(timeoutMs).goneWhen(() -> isGone);
             limit.enter();
             var _ =
                     admit(request, caller)
                             .whenComplete((_, failure) -> {
                                 limit.leave();
                                 if (failure == null) {
-                                    latencies.add(nowNanos - begun);
+                                    latencies.add(time.nanoTime() - begun);
                                 } else {
                                     errors.add(Errors.of(Errors.cause(failure)).code());
                                 }
@@ -155,11 +122,11 @@ class FairWindowsTest {
                     () -> {
                         started++;
                         serverFreeNanos =
-                                Math.max(serverFreeNanos, nowNanos)
+                                Math.max(serverFreeNanos, time.nanoTime())
                                         + nanos(cost.getAsDouble() * 1000 / CAPACITY_PER_SECOND);
                         CompletableFuture<T> reply = new CompletableFuture<>();
-                        after(
-                                serverFreeNanos - nowNanos + nanos(distanceMs.getAsDouble()),
+                        time.after(
+                                serverFreeNanos - time.nanoTime() + nanos(distanceMs.getAsDouble()),
                                 () -> reply.complete(null));
                         return reply;
                     });
@@ -178,7 +145,7 @@ class FairWindowsTest {
 
     private Client quiet(double perSecond) {
         Client quiet = new Client("Quiet").offer(perSecond);
-        run(5);
+        time.run(5);
         return quiet;
     }
 
@@ -199,7 +166,7 @@ class FairWindowsTest {
     void sparesALightTableWithoutRejectingOrSlowingTheBusyOne(int perSecond) {
         Client quiet = quiet(perSecond);
         Client busy = new Client("Busy").keepInFlight(2000);
-        run(3);
+        time.run(3);
 
         measure(5);
 
@@ -226,7 +193,7 @@ class FairWindowsTest {
         Client busy = new Client("Busy");
         busy.cost = () -> random.nextInt(20) == 0 ? 20 : 1;
         busy.keepInFlight(2000);
-        run(3);
+        time.run(3);
 
         measure(5);
 
@@ -239,7 +206,7 @@ class FairWindowsTest {
         Client quiet = quiet(200);
         Client larger = new Client("Larger").keepInFlight(3000);
         Client smaller = new Client("Smaller").keepInFlight(300);
-        run(3);
+        time.run(3);
 
         measure(5);
 
@@ -253,12 +220,12 @@ class FairWindowsTest {
         Client reads = new Client("Busy");
         reads.request = new GetItem(new TableName("Busy"), Item.EMPTY, ReadOptions.EVENTUAL);
         reads.offer(200);
-        run(5);
+        time.run(5);
         Client writes = new Client("Busy").keepInFlight(4000);
         for (int step = 0; step < 500; step++) {
             double slowerMs = step;
             writes.distanceMs = () -> slowerMs;
-            run(0.02);
+            time.run(0.02);
             assertThat(windows.window()).isZero();
         }
     }
@@ -277,7 +244,7 @@ class FairWindowsTest {
     void comparesOnlyRequestsOfOneKind() {
         quiet(200);
         Client distant = distant();
-        run(2);
+        time.run(2);
         Client slowKind = new Client("Quiet");
         slowKind.request = new GetItem(new TableName("Quiet"), Item.EMPTY, ReadOptions.EVENTUAL);
         slowKind.distanceMs = () -> 100;
@@ -293,9 +260,9 @@ class FairWindowsTest {
     void widensWhenTheLightTableIsSlowForItsOwnReasons(int perSecond) {
         Client quiet = quiet(perSecond);
         Client distant = distant();
-        run(2);
+        time.run(2);
         quiet.distanceMs = () -> 100;
-        run(perSecond == 1 ? 20 : 5);
+        time.run(perSecond == 1 ? 20 : 5);
 
         measure(30);
 
@@ -308,7 +275,7 @@ class FairWindowsTest {
         Client quiet = new Client("Quiet");
         quiet.distanceMs = () -> random.nextInt(5) == 0 ? 200 : 2;
         quiet.offer(perSecond);
-        run(10);
+        time.run(10);
         Client distant = distant();
 
         measure(60);
@@ -320,11 +287,11 @@ class FairWindowsTest {
     void liftsTheWindowWhenTheLightTableStops() {
         Client quiet = quiet(200);
         new Client("Busy").keepInFlight(2000);
-        run(3);
+        time.run(3);
         assertThat(windows.window()).isBetween(FairWindows.WINDOW_MIN, 128);
 
         quiet.isStopped = true;
-        run(6);
+        time.run(6);
 
         assertThat(windows.window()).isZero();
         assertThat(windows.waiting()).isZero();
@@ -334,7 +301,7 @@ class FairWindowsTest {
     void dropsWaitingRequestsThatNoClientAwaitsWithoutStartingThem() {
         quiet(200);
         new Client("Busy").keepInFlight(4000);
-        run(3);
+        time.run(3);
         Client hurried = new Client("Busy");
         hurried.timeoutMs = 100;
         Client gone = new Client("Busy");
@@ -342,7 +309,7 @@ class FairWindowsTest {
         gone.send(() -> {});
         gone.isGone = true;
 
-        run(0.16);
+        time.run(0.16);
 
         for (Client dropped : List.of(hurried, gone)) {
             assertThat(dropped.errors).containsExactly(ErrorCode.DEADLINE_EXCEEDED);
@@ -355,7 +322,7 @@ class FairWindowsTest {
         Client quiet = quiet(200);
         Client shorter = new Client("Shorter").keepInFlight(3000);
         Client longer = new Client("Longer").offer(3 * CAPACITY_PER_SECOND);
-        run(3);
+        time.run(3);
 
         measure(5);
 
@@ -371,7 +338,7 @@ class FairWindowsTest {
         crowd();
         assertThat(limit.capacity(RequestLimit.UNPAUSED_REQUESTS_MAX)).isDone();
         CompletableFuture<Boolean> paused = limit.capacity(4000);
-        run(0.1);
+        time.run(0.1);
         assertThat(paused).isNotDone();
 
         limit.leave();
@@ -384,7 +351,7 @@ class FairWindowsTest {
         crowd();
         CompletableFuture<Boolean> paused = limit.capacity(4000);
 
-        run(RequestLimit.PAUSE_MAX.toMillis() / 1000.0);
+        time.run(RequestLimit.PAUSE_MAX.toMillis() / 1000.0);
 
         assertThat(paused).isDone();
         assertThat(limit.capacity(4000)).isDone();

@@ -43,6 +43,10 @@ public final class MemoryLimit {
         return isLarge(largestBytes) || totalBytes > LARGE_BATCH_BYTES;
     }
 
+    public synchronized long bytes() {
+        return bytes;
+    }
+
     public long bytesMax() {
         return bytesMax;
     }
