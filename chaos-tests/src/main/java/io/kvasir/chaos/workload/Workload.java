@@ -126,13 +126,7 @@ public final class Workload implements AutoCloseable {
                         connect(TIMEOUT),
                         random("documents"),
                         recorder);
-        this.dataSet =
-                new DataSetClient(
-                        dataTable,
-                        new DataSet(plan.seed().fork("data"), plan.items()),
-                        connect(FINAL_TIMEOUT),
-                        random("data"),
-                        recorder);
+        this.dataSet = dataSetClient();
         this.expiring =
                 new TtlClient(expiringTable, connect(FINAL_TIMEOUT), random("expiry"), recorder);
         this.indexed = new IndexClient(indexedTable, connect(TIMEOUT), random("indexes"), recorder);
@@ -144,6 +138,15 @@ public final class Workload implements AutoCloseable {
                         connections,
                         core,
                         recorder);
+    }
+
+    private DataSetClient dataSetClient() {
+        return new DataSetClient(
+                dataTable,
+                new DataSet(plan.seed().fork("data"), plan.items()),
+                connect(FINAL_TIMEOUT),
+                random("data"),
+                recorder);
     }
 
     private RandomGenerator random(String part) {
