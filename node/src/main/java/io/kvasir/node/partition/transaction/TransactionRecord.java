@@ -98,8 +98,11 @@ public record TransactionRecord(
         return withState(decision).withChangedAtMs(nowMs).withFinished(false);
     }
 
+    /// An aborted record keeps its time, which shows a call whether the abort preceded it.
     public TransactionRecord finishedAt(long nowMs) {
-        return withFinished(true).withLocks(List.of()).withChangedAtMs(nowMs);
+        return withFinished(true)
+                .withLocks(List.of())
+                .withChangedAtMs(state == State.ABORTED ? changedAtMs : nowMs);
     }
 
     public TransactionRecord rejecting(long number) {

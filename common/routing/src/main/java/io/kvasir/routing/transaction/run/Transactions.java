@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
@@ -52,7 +51,8 @@ public final class Transactions implements LockSettler {
     public Transactions(Execution execution, Backoff backoff, RandomGenerator random) {
         this.execution = execution;
         this.steps = new TransactionSteps(execution);
-        this.coordinator = new TransactionCoordinator(steps::areTogether, random);
+        this.coordinator =
+                new TransactionCoordinator(steps::areTogether, steps::mayBeginLate, random);
         this.finishes = new FinishBatcher(execution, steps);
         this.runner = new ProtocolRunner(execution, steps, finishes, backoff, random);
     }
@@ -121,13 +121,15 @@ public final class Transactions implements LockSettler {
     /// Recovers one transaction after another, each with its own short timeout, so that an
     /// unreachable record does not delay the others. Locks come first, because they block clients.
     private CompletableFuture<Void> end(List<ListLocksResponse> left, Deadline deadline) {
-        Map<TransactionId, Optional<Bytes>> locked = new LinkedHashMap<>();
+        Map<TransactionId, List<Bytes>> locked = new LinkedHashMap<>();
         left.stream()
                 .flatMap(of -> of.getLocksList().stream())
-                .forEach(lock -> locked.putIfAbsent(lock.getTransaction(), Optional.of(key(lock))));
+                .forEach(lock ->
+                        locked.computeIfAbsent(lock.getTransaction(), id -> new ArrayList<>())
+                                .add(key(lock)));
         left.stream()
                 .flatMap(of -> of.getUnfinishedList().stream())
-                .forEach(id -> locked.putIfAbsent(id, Optional.empty()));
+                .forEach(id -> locked.putIfAbsent(id, List.of()));
         List<Bytes> silent = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (var each : locked.entrySet()) {
@@ -140,7 +142,7 @@ public final class Transactions implements LockSettler {
 
     /// @param silent home keys whose partitions are skipped for the rest of this sweep
     private CompletableFuture<Void> recover(
-            TransactionId id, Optional<Bytes> locked, List<Bytes> silent, Deadline deadline) {
+            TransactionId id, List<Bytes> locked, List<Bytes> silent, Deadline deadline) {
         if (deadline.isExpired()
                 || silent.stream().anyMatch(other -> steps.areTogether(List.of(other, home(id))))) {
             return CompletableFuture.completedFuture(null);
@@ -148,7 +150,7 @@ public final class Transactions implements LockSettler {
         Deadline own = deadline.minimum(execution.network().deadline(RECOVERY_DEADLINE));
         return runner.run(TransactionRecovery.recover(id, locked), own)
                 .thenAccept(recovery -> {
-                    if (locked.isPresent()
+                    if (!locked.isEmpty()
                             ? recovery == Recovery.RECORD_SILENT
                             : recovery != Recovery.ENDED) {
                         silent.add(home(id));
