@@ -41,6 +41,10 @@ public final class Transactions implements LockSettler {
 
     private static final Duration RECOVERY_DEADLINE = Duration.ofSeconds(1);
 
+    /// A crash can leave thousands of unfinished records, which must not delay the next sweep's
+    /// locks.
+    private static final Duration UNFINISHED_DEADLINE = Duration.ofSeconds(2);
+
     private final Execution execution;
     private final TransactionSteps steps;
     private final TransactionCoordinator coordinator;
@@ -130,12 +134,12 @@ public final class Transactions implements LockSettler {
         left.stream()
                 .flatMap(of -> of.getUnfinishedList().stream())
                 .forEach(id -> locked.putIfAbsent(id, List.of()));
+        Deadline soon = execution.network().deadline(UNFINISHED_DEADLINE);
         List<Bytes> silent = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (var each : locked.entrySet()) {
-            all =
-                    all.thenCompose(
-                            before -> recover(each.getKey(), each.getValue(), silent, deadline));
+            Deadline until = each.getValue().isEmpty() ? soon : deadline;
+            all = all.thenCompose(before -> recover(each.getKey(), each.getValue(), silent, until));
         }
         return all;
     }
