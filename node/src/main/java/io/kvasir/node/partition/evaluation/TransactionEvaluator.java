@@ -71,6 +71,10 @@ public final class TransactionEvaluator {
         return stored == null ? null : LockRecord.decode(key, stored);
     }
 
+    private static @Nullable LockRecord lock(Action action, EvaluationContext context) {
+        return context.locks() ? lock(action.command().key(), context.view()) : null;
+    }
+
     private static StepEvaluation execute(
             TransactionStep.Execute execute, EvaluationContext context) {
         long nowMs = context.nowMs();
@@ -122,8 +126,7 @@ public final class TransactionEvaluator {
         List<Mutation> mutations = new ArrayList<>();
         boolean accepted = true;
         for (Action action : actions) {
-            ActionEvaluation each =
-                    evaluate(action, lock(action.command().key(), context.view()), context);
+            ActionEvaluation each = evaluate(action, lock(action, context), context);
             accepted &= each.result() instanceof ActionResult.Succeeded;
             results.add(each.result());
             mutations.addAll(each.mutations());
@@ -140,7 +143,7 @@ public final class TransactionEvaluator {
         List<Mutation> locks = new ArrayList<>();
         boolean accepted = true;
         for (Action action : prepare.actions()) {
-            LockRecord existing = lock(action.command().key(), context.view());
+            LockRecord existing = lock(action, context);
             if (existing != null && existing.transaction().equals(prepare.transaction())) {
                 results.add(
                         new ActionResult.Succeeded(

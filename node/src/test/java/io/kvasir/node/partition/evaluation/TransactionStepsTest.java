@@ -184,6 +184,25 @@ class TransactionStepsTest {
     }
 
     @Test
+    void looksUpNoLockInAPartitionWithoutLocks() {
+        List<Bytes> read = new ArrayList<>();
+        var context =
+                new EvaluationContext(
+                        1,
+                        nowMs,
+                        key -> {
+                            read.add(key);
+                            return null;
+                        },
+                        false);
+        var actions = List.of(put("new", Optional.empty()));
+        TransactionEvaluator.evaluate(
+                new TransactionStep.Execute(id(1, "a"), 1, true, actions), context);
+        TransactionEvaluator.evaluate(new TransactionStep.Prepare(id(1, "b"), actions), context);
+        assertEquals(0, read.stream().filter(LockRecord::isLockKey).count());
+    }
+
+    @Test
     void appliesDuplicateExecuteOnce() {
         TransactionStep.Action put = put("new", Optional.empty());
         assertInstanceOf(Accepted.class, execute(id(1, "a"), put));
