@@ -158,6 +158,9 @@ final class CassandraTarget implements Target {
                 hints_directory: '%5$s/hints'
                 cdc_raw_directory: '%5$s/cdc'
                 auto_bootstrap: false
+                read_request_timeout: 10s
+                write_request_timeout: 10s
+                cas_contention_timeout: 10s
                 paxos_variant: v2
                 storage_compatibility_mode: NONE
                 memtable_allocation_type: offheap_objects

@@ -152,8 +152,16 @@ record CassandraApplications(CassandraStore store) implements ApplicationTables 
         store.execute(statement, QUORUM, key(key), bigint(row.number()), utf8(row.text()));
     }
 
+    /// Cassandra reports some conflicts as an immediate timeout.
     private boolean updateIf(String statement, byte[]... values) {
-        return CqlMessages.wasApplied(store.execute(statement, QUORUM, values));
+        try {
+            return CqlMessages.wasApplied(store.execute(statement, QUORUM, values));
+        } catch (IllegalStateException e) {
+            if (CqlMessages.isWriteTimeout(e)) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private List<Row> rows(String statement, int consistency, byte[]... values) {

@@ -19,6 +19,11 @@ final class CqlMessages {
         return "0x" + Integer.toHexString(in.getInt()) + ": " + text(in);
     }
 
+    /// Whether a call failed with the [#error] for a write whose outcome is unknown.
+    static boolean isWriteTimeout(IllegalStateException failure) {
+        return String.valueOf(failure.getMessage()).contains("0x1100: ");
+    }
+
     /// The id of a prepared statement.
     static byte[] preparedId(byte[] body) {
         ByteBuffer in = ByteBuffer.wrap(body);
